@@ -46,9 +46,13 @@ const listing = (host: string, ...ids: readonly ServerId[]): Configuration => ({
 describe('member address lookup', () => {
   it('takes the address from the highest-priority configuration that lists the member', () => {
     let configurations = [listing('committed', 1, 2), listing('seen', 2, 3), listing('file', 3, 4)]
-    const addressOf = memberAddresses(() => configurations)
-    const hosts = (): readonly unknown[] => [1, 2, 3, 4, 5].map((id) => addressOf('quorumPort')(id)[0]?.host)
+    const addressesOf = memberAddresses(() => configurations)('quorumPort')
+    const hosts = (): readonly unknown[] => [1, 2, 3, 4, 5].map((id) => addressesOf(id)[0]?.host)
     expect(hosts()).toEqual(['committed', 'committed', 'seen', 'file', undefined])
+    configurations = configurations.with(1, listing('next', 3))
+    expect(hosts()).toEqual(['committed', 'committed', 'next', 'file', undefined])
+    configurations = configurations.slice(0, 1)
+    expect(hosts()).toEqual(['committed', 'committed', undefined, undefined, undefined])
     configurations = [listing('committed', 2, 5)]
     expect(hosts()).toEqual([undefined, 'committed', undefined, undefined, 'committed'])
   })

@@ -33,4 +33,15 @@ describe('a budget', () => {
       }),
     )
   })
+
+  it.each([
+    [9, { isAmple: true, isHeld: true }],
+    [10, { isAmple: false, isHeld: true }],
+    [80, { isAmple: false, isHeld: true }],
+    [81, { isAmple: true, isHeld: false }],
+  ])('is ample below an eighth of 80 bytes, and evicts only beyond them (%i bytes)', (bytes, expected) => {
+    const budget = makeBudget<string>(80, () => undefined)
+    budget.set('a', bytes)
+    expect({ isAmple: budget.isAmple(), isHeld: budget.has('a') }).toEqual(expected)
+  })
 })

@@ -1,8 +1,9 @@
 // Tests the client port's events and back-pressure without a server.
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ServerEvent } from '../../src/server/event.js'
+import { sizeOf } from '../../src/server/replies.js'
 import type { Request } from '../../src/service/request.js'
-import type { ClientMessage } from '../../src/service/response.js'
+import type { ClientMessage, Reply } from '../../src/service/response.js'
 import { UNTRUSTED } from '../../src/core/zxid.js'
 import { ClientPort, type ClientPortOptions } from '../../src/transport/client-port.js'
 import { plaintext } from '../../src/transport/node/network.js'
@@ -400,7 +401,7 @@ it('closes a connection that does not request a session in time', async () => {
   const { number, log } = await start(undefined, { limits: { ...hostLimits, sessionlessTimeoutMs: 1 } })
   const socket = await open(number)
   await closed(socket)
-  expect(await log.lines.next()).toMatch(eventLine('client.closed', 'handshake_timeout'))
+  expect(await log.lines.next()).toMatch(eventLine('client.closed', 'handshake_timeout', 1))
 })
 
 it('does not hold a large write behind the watches of other clients', async () => {
@@ -589,11 +590,13 @@ it('disconnects only the client if a response cannot be encoded', async () => {
 })
 
 /** Starts a client port on a simulated clock, for clients with fake sockets. */
-const startWithFakes = async (options: Partial<ClientPortOptions> = {}) => {
+const startWithFakes = async (options: Partial<ClientPortOptions> = {}, handle?: Parameters<typeof start>[0]) => {
   const seen: (string | number)[] = []
   const statistics = new StatisticsRecorder(0)
-  const record = (event: ServerEvent): unknown =>
+  const record = (event: ServerEvent, port: ClientPort): void => {
     seen.push(event.kind === 'ClientRequested' ? event.request.xid : event.kind)
+    handle?.(event, port)
+  }
   // The clock must outlive the port. Otherwise `stop` would leave real timers behind for later tests.
   useFakeClock()
   const setup = await start(record, { statistics, ...options })
@@ -745,6 +748,14 @@ describe('a large reply', () => {
     expect(Math.max(...waiting.slice(1))).toBeLessThan(2 * REPLY_CHUNK_BYTES)
   })
 
+  it('encodes only a few pages of names per turn, even on a fast link', async () => {
+    const { connectSession, read, send } = await startReading()
+    await read(await connectSession())
+    const children = CountedNames.of(5000, 200)
+    await send({ ...large, body: { op: 'getChildren', children } })
+    expect(children.reads).toBeLessThan(children.length / 4)
+  })
+
   it('does not fill the shared budget if many fast clients stop reading together', async () => {
     const clientsOutputBytes = 4 * limits.transitBytes
     const buffers = { ...bufferLimitsOf(hostLimits, 0), clientsOutputBytes }
@@ -808,23 +819,110 @@ it('reads ahead for a paused client only while half of the shared budget is free
   for (const isPaused of [false, false, false, false, true]) expect(await isPausedAfterRead()).toBe(isPaused)
 })
 
+it('delivers the whole last response to a client that has closed its side', async () => {
+  const data = new Uint8Array(2 * REPLY_CHUNK_BYTES)
+  const { connectSession, log, port } = await startWithFakes({}, ({ kind }, itself) => {
+    if (kind !== 'ClientRequested') return
+    itself.outputOf(1)?.send(replyOf(data))
+    itself.close(1, { code: 'session_closed' })
+  })
+  const socket = await connectSession()
+  port.outputOf(1)?.pause()
+  await socket.receive(requests(1, 1, { op: 'closeSession' }))
+  await socket.disconnect()
+  port.outputOf(1)?.resume()
+  await until(() => socket.destroyed)
+  expect([socket.output.length > data.length, log.codes]).toEqual([true, ['session_closed']])
+})
+
+it.each([
+  ['create', 'is idle', [], REPLY_CHUNK_BYTES],
+  ['multi', 'is idle', [], 4 * REPLY_CHUNK_BYTES],
+  ['multiRead', 'is idle', [], 4 * REPLY_CHUNK_BYTES],
+  ['multi', 'is short of memory', Array<number>(10).fill(60_000), REPLY_CHUNK_BYTES],
+  ['multi', 'is still streaming', [REPLY_CHUNK_BYTES], limits.smallBytes / 4],
+] as const)('encodes the reply to %s at once up to a size, if the port %s', async (op, _, earlier, maxBytes) => {
+  const buffers = { ...bufferLimitsOf(hostLimits, 0), clientsOutputBytes: 4 * limits.transitBytes }
+  const { connectSession, port, statistics } = await startWithFakes({ buffers })
+  await connectSession()
+  for (const bytes of earlier) port.outputOf(1)?.send(replyOf(new Uint8Array(bytes)))
+  const replyWith = (path: string): Reply => {
+    const [create, listing] = [{ op: 'create', path } as const, { op: 'getChildren', children: [path] } as const]
+    const body = op === 'create' ? create : op === 'multi' ? { op, results: [create] } : { op, results: [listing] }
+    return { ...replyOf(new Uint8Array(0)), body }
+  }
+  const isEncodedAtOnce = (bytes: number): boolean => {
+    const before = statistics.replyBytes
+    port.outputOf(1)?.send(replyWith('a'.repeat(bytes - sizeOf(replyWith('')))))
+    return statistics.replyBytes > before
+  }
+  expect([maxBytes, maxBytes + 1].map(isEncodedAtOnce)).toEqual([true, false])
+})
+
+it('sends nothing further once the unread output exceeds the limit of one client', async () => {
+  // A reply has 92 bytes besides its data.
+  const buffers = { ...bufferLimitsOf(hostLimits, 0), clientOutputBytes: 100 }
+  const { connectSession, log, port, statistics } = await startWithFakes({ buffers })
+  await connectSession()
+  for (const _ of [1, 2, 3, 4]) port.outputOf(1)?.send(replyOf(new Uint8Array(8)))
+  expect(statistics.packetsSent).toBe(1 + 2)
+  expect(log.lines.waiting).toEqual([expect.stringMatching(eventLine('client.closed', 'output_unread', 100))])
+})
+
+it.each([
+  ['a new session', '00', [], 0],
+  ['an existing session', '07', ['0x7'], 1],
+])('holds the request for %s during a full backlog, and then counts and names it', async (_, id, named, resumed) => {
+  const backlog = new Backlog(1)
+  const { connect, log, statistics, takeEvents } = await startWithFakes({ backlog })
+  const socket = connect()
+  backlog.add(1)
+  // The epoch of the last zxid is 100, so a later frame with these bytes would be a login.
+  await socket.receive(frame(hex(`00000000 0000006400000000 00001388 00000000000000${id} 00000000`)))
+  expect(takeEvents()).toEqual([])
+  backlog.remove(1)
+  expect([takeEvents(), statistics.sessionResumptions]).toEqual([['ClientOpened', 'ClientConnect'], resumed])
+  await socket.receive(hex('ffffffff'))
+  expect((await log.lines.next()).match(/0x\w+/g) ?? []).toEqual(named)
+})
+
+it('lets a SASL token and one ping per read pass a full backlog, and counts the input that waits', async () => {
+  const backlog = new Backlog(1)
+  const { connectSession, port, takeEvents } = await startWithFakes({ backlog })
+  const socket = await connectSession()
+  backlog.add(1)
+  await socket.receive(requests(1, 1, { op: 'sasl', token: null }), pings(2, 1), PING, PING)
+  const { inputBytes } = port.buffered()
+  await socket.receive(PING.subarray(0, 5))
+  expect([takeEvents(), port.buffered().inputBytes]).toEqual([[1, -2], inputBytes + 5])
+})
+
+it('dispatches one ClientReady per request for it, however often the output drains', async () => {
+  const { connectSession, port, send, takeEvents } = await startWithFakes()
+  await connectSession()
+  port.outputOf(1)?.continue()
+  for (const _ of [1, 2]) await send(replyOf(new Uint8Array(1)))
+  expect(takeEvents()).toEqual(['ClientReady'])
+})
+
 describe('in time slices', () => {
-  /** Returns a client with a session. Slices run only when the test calls `runSlice`, and the turn never ends. */
+  /** Returns a client with a session. Slices run only when the test calls `runSlice`, and a new `now` starts a turn. */
   const startSliced = async () => {
     const slices: (() => void)[] = []
-    const state = { hasInputBudget: true }
-    const now = { wallMs: 0, monotonicMs: 0 }
+    const admissions: (() => void)[] = []
+    const state = { hasInputBudget: true, isDelayingAccepts: false, isLong: false, now: { wallMs: 0, monotonicMs: 0 } }
     const turn: LoopTurn = {
       ...makeLoopTurn(hostLimits),
-      isDelayingAccepts: () => false,
-      isLong: () => false,
-      now: () => now,
+      isDelayingAccepts: () => state.isDelayingAccepts,
+      isLong: () => state.isLong,
+      now: () => state.now,
+      admit: (slice) => admissions.push(slice),
       later: (slice) => slices.push(slice),
       countInput: () => state.hasInputBudget,
     }
     const setup = await startWithFakes({ turn, limits: { ...hostLimits, sliceItems: 3 } })
     const runSlice = () => (slices.shift()?.(), setup.takeEvents())
-    return { ...setup, runSlice, slices, socket: await setup.connectSession(), state }
+    return { ...setup, admissions, runSlice, slices, socket: await setup.connectSession(), state }
   }
 
   it('gives a large request a slice of its own', async () => {
@@ -846,5 +944,43 @@ describe('in time slices', () => {
     state.hasInputBudget = true
     runSlice()
     expect(socket.isPaused()).toBe(false)
+  })
+
+  const watches = (bytes: number): Uint8Array => {
+    const lists = { dataWatches: [], existWatches: [], childWatches: [], persistentWatches: [] }
+    return requests(1, 1, {
+      op: 'setWatches2',
+      relativeZxid: UNTRUSTED,
+      ...lists,
+      recursiveWatches: ['a'.repeat(bytes)],
+    })
+  }
+
+  it.each([
+    ['a write at once up to smallBytes', (bytes: number) => write(1, bytes), 0, [[1], 0, 0]],
+    ['a longer write in a slice', (bytes: number) => write(1, bytes), 1, [[], 1, 0]],
+    ['setWatches2 at once up to smallBytes', watches, 0, [[1], 0, 0]],
+    ["a longer setWatches2 behind other clients' watches", watches, 1, [[], 0, 1]],
+  ])('dispatches %s', async (_, requestWith, excess, expected) => {
+    const { admissions, slices, socket, takeEvents } = await startSliced()
+    await socket.receive(requestWith(limits.smallBytes + excess - (requestWith(0).length - 4)))
+    expect([takeEvents(), slices.length, admissions.length]).toEqual(expected)
+  })
+
+  it('makes a client that has restored its watches wait behind the others the next time', async () => {
+    const { admissions, slices, socket, takeEvents } = await startSliced()
+    await socket.receive(large(1))
+    admissions.shift()?.()
+    await socket.receive(large(2))
+    expect([takeEvents(), slices.length, admissions.length]).toEqual([[1], 0, 1])
+  })
+
+  it.each(['isLong', 'isDelayingAccepts'])('dispatches only a ping outside a slice if a turn %s', async (cause) => {
+    const { runSlice, socket, state, takeEvents } = await startSliced()
+    Object.assign(state, { [cause]: true, now: { ...state.now } })
+    await socket.receive(PING, pings(1, 4))
+    expect(takeEvents()).toEqual([-2])
+    state.now = { ...state.now }
+    expect(runSlice()).toEqual([1, 2, 3])
   })
 })

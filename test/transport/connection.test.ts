@@ -63,7 +63,9 @@ describe('messages', () => {
   it('cause no congestion whose end the socket would not report', async () => {
     const { connection, socket, send, endTurn } = setup(undefined, 10)
     socket.isStuck = true
-    send('x'.repeat(11))
+    send('x'.repeat(10))
+    expect(connection.isCongested).toBe(false)
+    send('x')
     expect(connection.isCongested).toBe(true)
     await endTurn()
     expect([socket.writableNeedDrain, connection.isCongested]).toEqual([false, false])
@@ -104,6 +106,31 @@ describe('messages', () => {
       send('x'.repeat(limits.sliceBytes))
     }
     expect([reasons, budgets.output.total()]).toMatchObject([[{ code: 'output_unread' }], 0])
+  })
+
+  it.each([
+    ['encoded', 0, 0, false],
+    ['encoded', 1, limits.sliceBytes + 1, false],
+    ['raw', 0, 0, false],
+    ['raw', 1, limits.sliceBytes + 1, true],
+  ])('are charged before the turn ends only beyond one slice (%s, %i more)', (form, excess, charged, isPassed) => {
+    const { budgets, connection, send, socket } = setup()
+    socket.isStuck = true
+    if (form === 'raw') connection.writeBytes(new Uint8Array(limits.sliceBytes + excess))
+    else send('x'.repeat(limits.sliceBytes + excess))
+    expect([budgets.output.total(), socket.writableLength > 0]).toEqual([charged, isPassed])
+  })
+
+  it('reach a full socket when the connection ends, and cause no further call of onDrain', async () => {
+    const { connection, endTurn, send, socket } = setup()
+    socket.isStuck = true
+    send('x'.repeat(limits.sliceBytes))
+    await endTurn()
+    connection.onDrain = vi.fn()
+    send('last')
+    connection.end({ code: 'completed' })
+    expect([socket.writableLength, socket.writableEnded]).toEqual([limits.sliceBytes + 4, true])
+    expect(connection.onDrain).not.toHaveBeenCalled()
   })
 
   it('are not written after the connection has closed', async () => {
@@ -164,6 +191,20 @@ describe('a stream', () => {
     await endTurn()
     await settle()
     expect(socket.writes).toHaveLength(4)
+  })
+
+  it('writes a burst at once, and may double its bursts up to a limit while the kernel keeps up', async () => {
+    const { connection, settle, socket } = setup(undefined, 50)
+    const burstBytesAfter = async (...sizes: readonly number[]): Promise<number> => {
+      connection.stream([sizes.map((size) => new Uint8Array(size))])
+      await settle()
+      return connection.burstBytes
+    }
+    const afterFastWrites = [await burstBytesAfter(4, 6), await burstBytesAfter(3), await burstBytesAfter(30)]
+    await burstBytesAfter(0)
+    expect(socket.writes.map(({ length }) => length)).toEqual([10, 3, 30])
+    socket.isStuck = true
+    expect([...afterFastWrites, await burstBytesAfter(1)]).toEqual([20, 20, 50, 0])
   })
 
   it('schedules no work while it waits for an asynchronous chunk', async () => {
@@ -246,8 +287,9 @@ it('closes during a graceful end if the peer stops reading', () => {
   socket.isStuck = true
   send('unread')
   connection.end({ code: 'completed' })
+  vi.advanceTimersByTime(2 * limits.intervalMs - 1)
   expect(socket.destroyed).toBe(false)
-  vi.advanceTimersByTime(4 * limits.intervalMs)
+  vi.advanceTimersByTime(1)
   expect(socket.destroyed).toBe(true)
 })
 
@@ -297,6 +339,7 @@ it('closes the connection with the most buffered input at the shared limit', () 
   large.connection.setBufferedInput(7)
   small.connection.setBufferedInput(4)
   large.connection.setBufferedInput(5)
+  expect(large.reasons).toMatchObject([{ limit: [expect.any(String), 10, 'bytes'] }])
   expect([large.reasons, small.reasons, budgets.input.total()]).toMatchObject([[{ code: 'input_full' }], [], 4])
 })
 

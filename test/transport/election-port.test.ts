@@ -367,7 +367,7 @@ describe('the election port closes only the offending connection and logs one wa
     const one = await start(1, { handshakeTimeoutMs: 1 })
     const socket = await open(one.port)
     await closed(socket)
-    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed'))
+    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed', 'handshake_timeout', 1))
   })
 
   it('evicts the oldest connection when too many handshakes are pending', async () => {
@@ -375,7 +375,7 @@ describe('the election port closes only the offending connection and logs one wa
     const first = await open(one.port)
     const sockets = await Promise.all(Array.from({ length: limits.pendingPerAddress }, () => open(one.port)))
     await closed(first)
-    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed'))
+    expect(await one.log.lines.next()).toMatch(eventLine('election-link.closed', limits.pendingPerAddress))
     for (const socket of sockets) socket.destroy()
   })
 })
@@ -564,7 +564,7 @@ it('keeps a link beyond the handshake timeout, and does not log a health check',
 })
 
 it('closes every connection when it stops, and dials neither afterwards nor itself', async () => {
-  const { connect, dialled, lastDialled, links, stop } = await startWithFakes()
+  const { connect, dialled, lastDialled, links, log, stop } = await startWithFakes()
   await connect(handshakeOf(1))
   await lastDialled().disconnect('ECONNREFUSED')
   for (const id of [50, 99]) links.send(id, VOTE)
@@ -573,6 +573,42 @@ it('closes every connection when it stops, and dials neither afterwards nor itse
   links.send(1, VOTE)
   expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, true, true])
   expect([dialled.map(({ remotePort }) => remotePort), vi.getTimerCount()]).toEqual([[1, 99], 0])
+  expect(log.events).toEqual(['election-link.unreachable'])
+})
+
+it.each([
+  ['two silent links', 99, ['silent', 'silent'], true],
+  ['a silent link and a reset', 99, ['silent', 'reset'], true],
+  ['a vote on the first link', 99, ['vote', 'silent'], false],
+  ['a vote on the second link', 99, ['silent', 'vote'], false],
+  ['a violation on the first link', 99, ['violation', 'silent'], false],
+  ['a violation on the second link', 99, ['silent', 'violation'], false],
+  ['two silent links of a non-member', 77, ['silent', 'silent'], false],
+])('decides after %s whether the peer probably refuses this server', async (_, id, fates, isSuspected) => {
+  const { connect, log, lost } = await startWithFakes()
+  for (const fate of fates) {
+    const link = await connect(handshakeOf(id))
+    if (fate === 'vote' || fate === 'violation') await link.receive(fate === 'vote' ? VOTE : frame(''))
+    await link.disconnect(fate === 'reset' ? 'ECONNRESET' : undefined)
+  }
+  // Only the hint names this server.
+  const hints = [...lost.waiting, ...log.lines.waiting].filter((line) => integersIn(line).includes(50))
+  expect(hints.map((line) => line.includes('ECONNRESET'))).toEqual(isSuspected ? [fates.includes('reset')] : [])
+})
+
+it('evicts the oldest link of a member if all have sent a vote, and does not dial while one remains', async () => {
+  const { connect, dialled } = await startWithFakes()
+  const links: FakeSocket[] = []
+  while (links.length <= limits.unverifiedPeers) links.push(await connect(handshakeOf(99), VOTE))
+  expect(links.map(({ destroyed }) => destroyed)).toEqual(links.map((_, index) => index === 0))
+  await links[1]?.disconnect('read ETIMEDOUT')
+  expect(dialled).toEqual([])
+})
+
+it('delivers no vote that follows an empty frame', async () => {
+  const { connect, received } = await startWithFakes()
+  await connect(handshakeOf(99), VOTE, frame(''), frame('late'))
+  expect(received.waiting).toEqual(['99: vote'])
 })
 
 describe('the state of a non-member (RECFG-10)', () => {
@@ -593,12 +629,13 @@ describe('the state of a non-member (RECFG-10)', () => {
   })
 
   it('is evicted first if it is idle, then by its latest handshake, and never displaces a member', async () => {
-    const { connect } = await startWithFakes()
+    const { connect, log } = await startWithFakes()
     const ids = Array.from({ length: limits.unverifiedPeers }, (_, index) => 100 + index)
     const latest = new Map<number, FakeSocket>()
     for (const id of [99, ...ids]) latest.set(id, await connect(handshakeOf(id)))
     await latest.get(105)?.disconnect()
-    for (const id of [100, 200, 201]) latest.set(id, await connect(handshakeOf(id)))
+    for (const id of [100, 200, 201, 99]) latest.set(id, await connect(handshakeOf(id)))
+    expect(log.lines.waiting).toEqual([expect.stringMatching(eventLine('election-link.closed', 101, ids.length))])
     expect([...latest].flatMap(([id, { destroyed }]) => (destroyed ? [id] : []))).toEqual([101, 105])
   })
 })

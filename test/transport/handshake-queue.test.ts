@@ -79,3 +79,32 @@ it('serves other addresses while one keeps replacing its connections', () => {
   })
   expect(started).toEqual(['a', 'c', 'b'])
 })
+
+it.each([
+  ['first', 'failed', ['a3']],
+  ['second', 'failed', ['a3']],
+  ['first', 'succeeded', ['a3']],
+  ['second', 'succeeded', ['a3', 'a2']],
+] as const)('after the %s handshake of a full address has %s, starts %j', (which, outcome, expected) => {
+  const { add, queue, startedIn } = setup()
+  const [, , , second, first] = [add('a1'), add('a2'), add('a3'), add('a4'), add('a5')]
+  expect(startedIn(limits.sliceMs)).toEqual(['a5', 'a4'])
+  queue.remove({ first, second }[which], outcome)
+  expect(startedIn(limits.sliceMs)).toEqual(expected)
+})
+
+it('starts a handshake only after two idle slices while new connections keep arriving', () => {
+  const { add, startedIn } = setup()
+  const turns = Array.from({ length: 50 }, (_, turn) => turn + 1).filter((turn) => {
+    add(String.fromCodePoint(turn))
+    return startedIn(TURN_MS).length > 0
+  })
+  expect(turns).toEqual([0, 1, 2].map((round) => 2 + round * (2 * limits.sliceMs + TURN_MS)))
+})
+
+it('forgets a client that leaves in the turn of its arrival, and keeps the others', () => {
+  const { add, queue, startedIn } = setup()
+  const [gone] = [add('a'), add('b')]
+  queue.remove(gone, 'failed')
+  expect([queue.length, vi.getTimerCount(), startedIn(limits.sliceMs)]).toEqual([1, 1, ['b']])
+})

@@ -4,12 +4,13 @@ import { connect, createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import * as E from 'fp-ts/lib/Either.js'
 import { afterEach, expect, it, vi } from 'vitest'
-import { listen, type Listener, type ListenProblem, plainIp } from '../../src/transport/listener.js'
+import { listen, type Listener, type ListenProblem, plainIp, remoteOf } from '../../src/transport/listener.js'
 import type { Network } from '../../src/host/host.js'
 import type { Socket } from '../../src/host/socket.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { eventLine, tagged, lineWith } from '../support/messages.js'
 import { value } from '../support/decoded.js'
+import { FakeSocket } from './fake-socket.js'
 import { recordingLog } from './support.js'
 
 const ends: (() => void)[] = []
@@ -124,6 +125,29 @@ it.each([
     },
   }
   expect(await listen(network, { host: 'zoo', port: wanted }, () => undefined, recordingLog())).toMatchObject(outcome)
+})
+
+it.each([
+  ['NotYet', ['EADDRNOTAVAIL', 'EAFNOSUPPORT'], 0, ['EADDRNOTAVAIL', 'EAFNOSUPPORT']],
+  ['Never', ['EADDRNOTAVAIL', 'EACCES'], 80, ['EADDRNOTAVAIL', 'EACCES', 1024]],
+])('returns %s after one attempt if the addresses fail with %j', async (kind, codes, port, values) => {
+  const bind = vi.fn<Network['listen']>(({ ip }) => Promise.reject(Object.assign(new Error(ip), { code: ip })))
+  const network = { lookup: () => Promise.resolve(codes), listen: bind }
+  const opened = await listen(network, { host: 'zoo', port }, vi.fn(), recordingLog())
+  expect(opened).toMatchObject({ left: { kind, reason: expect.stringMatching(lineWith(...values)) } })
+  expect(bind).toHaveBeenCalledTimes(2)
+})
+
+it('opens one socket if a name has a wildcard among its addresses, and ignores errors of accepted sockets', async () => {
+  const [socket, accepted] = [new FakeSocket('::ffff:10.0.0.9'), vi.fn(remoteOf)]
+  const bind: Network['listen'] = async ({ ip = 'all', port }, accept) => {
+    accept(socket)
+    return { ip, port, close: vi.fn() }
+  }
+  const network = { lookup: () => Promise.resolve(['10.0.0.1', '0.0.0.0']), listen: bind }
+  expect(value(await listen(network, { host: 'zoo', port: 7 }, accepted, recordingLog())).hosts).toEqual(['all'])
+  expect(accepted).toHaveReturnedWith('10.0.0.9:50000')
+  expect(() => socket.emit('error', new Error('ECONNRESET'))).not.toThrow()
 })
 
 it('warns about a connection that it cannot accept, and closes its port only once', async () => {

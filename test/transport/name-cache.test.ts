@@ -14,19 +14,20 @@ const HOSTS = ['one', 'two', 'three']
 const SLOW_MS = 50 * limits.slowLookupMs
 
 /** Returns a cache that knows all hosts, and a resolver that gives every name the address `ip`. */
-const open = async (removed: readonly string[] = []) => {
+const open = async (removed: readonly string[] = [], hosts = HOSTS) => {
   const dns = {
     ip: '10.0.0.1',
     delayMs: 1,
     isFailing: false,
     removed,
+    failing: new Array<string>(),
     inFlight: new Array<string>(),
   }
   const lookup = async (host: string) => {
     dns.inFlight.push(host)
     await new Promise((resolve) => setTimeout(resolve, dns.delayMs))
     dns.inFlight.splice(dns.inFlight.indexOf(host), 1)
-    if (dns.isFailing) throw new Error('EAI_AGAIN')
+    if (dns.isFailing || dns.failing.includes(host)) throw new Error('EAI_AGAIN')
     if (dns.removed.includes(host)) throw Object.assign(new Error(host), { code: 'ENOTFOUND' })
     return [dns.ip]
   }
@@ -34,7 +35,7 @@ const open = async (removed: readonly string[] = []) => {
   const isOwn = (host: string) => host === 'three'
   const names = new NameCache({
     limits: hostLimits,
-    hosts: () => HOSTS,
+    hosts: () => hosts,
     isOwn,
     lookup,
     log,
@@ -79,6 +80,15 @@ it.each([
   const { dns, outcomeAfter } = await open()
   dns.removed = removed
   expect(await outcomeAfter(2, 'one')).toEqual(outcome)
+})
+
+it.each([
+  ['the lookup of only that name fails', { failing: ['one'] }, HOSTS],
+  ['DNS denies it, and the other peer has an IP address', { removed: ['one'] }, ['one', '10.0.0.7']],
+])('dials the last known address of a name if %s', async (_, changes, hosts) => {
+  const { dns, outcomeAfter } = await open([], hosts)
+  Object.assign(dns, changes)
+  expect(await outcomeAfter(2, 'one')).toEqual(['10.0.0.1'])
 })
 
 it('does not keep the names of non-members', async () => {

@@ -134,6 +134,22 @@ describe('a sender with a long queue', () => {
     expect(flooded(grantWith(distanceMs)).windowAfter(10, roundTripMs)).toEqual(about(bytes))
   })
 
+  test("widens its window by the distance in the leader's grant, if it is the learner", () => {
+    const { pacer, windowAfter } = flooded()
+    pacer.receive([{ packet: grantWith(600) }, { packet: PING }], 0, true)
+    expect(windowAfter(10, 600)).toEqual(about(MAX_WINDOW_BYTES))
+  })
+
+  test('returns to the smallest window after the link was idle', () => {
+    const { connection, pacer, windowAfter } = flooded()
+    windowAfter(30, QUEUE_MS / 10)
+    vi.advanceTimersByTime(2 * QUEUE_MS)
+    pacer.send(PING)
+    const before = connection.writtenBytes
+    for (let count = 0; count < 100; count++) pacer.send(COMMIT)
+    expect(connection.writtenBytes - before).toBeLessThan(2 * limits.unpacedBytes)
+  })
+
   test('lets only PINGs and ACKs pass, ignores a repeated receipt, and releases everything before it ends', () => {
     const { confirm, connection, pacer } = flooded()
     const before = connection.writtenBytes

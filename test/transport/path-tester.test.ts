@@ -103,13 +103,14 @@ it('tests both ports of a member with new connections, ends them, and restores t
 
 it.for<readonly [string, string, Partial<typeof HEALTHY>, ...Value[]]>([
   ['has an unknown name', 'Unresolved', { hosts: ['unknown'] }, 'unknown:3888', 'ENOTFOUND'],
-  ['is behind a firewall', 'Unreachable', { election: drops }, 'two:3888', 'handshake_timeout'],
+  ['is behind a firewall', 'Unreachable', { election: drops }, 'two:3888', 'handshake_timeout', limits.timeoutMs],
   ['has no route', 'Unreachable', { election: (socket) => socket.disconnect('EHOSTUNREACH') }, 'EHOSTUNREACH'],
   ['is down', 'Unreachable', { election: refuses }, 'two:3888', 'ECONNREFUSED'],
   ['hangs', 'Unreachable', { election: accepts }, 'handshake_timeout', limits.timeoutMs],
   ['speaks another protocol', 'Unreachable', { election: sends(Buffer.from('HTTP/1.1 400')) }, 'protocol_error'],
   ['was replaced by another server', 'Unreachable', { election: responds('Admitted', 7) }, 7],
   ['has no quorum port', 'Unreachable', { quorum: refuses }, 'two:2888', 'ECONNREFUSED'],
+  ['closes its quorum port during TLS', 'Refused', { quorum: failsTls }, 'two:2888', 'bad certificate'],
   ['fails the TLS handshake', 'Refused', { election: failsTls }, 'bad certificate'],
   ['closes the connection', 'Refused', { election: closes }, 'closed_by_peer'],
   ['rejects the certificate', 'Refused', { election: responds('Refused') }, 'two:3888'],
@@ -136,6 +137,8 @@ it.each([
   ['a member that is down', { election: refuses }, 5, [0, 1, 2, 3, 4]],
   ['a member that hangs', { election: accepts }, 13, [0, 6, 12]],
   ['a member that logs each refusal', { election: responds('Refused') }, 13, [0, 1, 2, 12]],
+  ['a member without an address', { hosts: [] }, 2, []],
+  ['Apache ZooKeeper while it is down', { server: besideApache, election: refuses }, 5, [0, 1, 2, 3, 4]],
   ['Apache ZooKeeper, which logs each test', { server: besideApache, election: closes }, 61, [0, 60]],
 ])('paces the tests of %s', async (_, changes, seconds, expected) => {
   const { run, starts } = setup(changes)

@@ -137,6 +137,7 @@ describe('readCredentials', () => {
     writeFileSync(at('cut.pem'), readFileSync(own).subarray(0, 300))
     writeFileSync(at('text'), 'hello')
     writeFileSync(at('old.jks'), Buffer.from('feedfeed00000002', 'hex'))
+    writeFileSync(at('old.jceks'), Buffer.from('cececece00000002', 'hex'))
     const expired = authority.issue({ subject: '/O=example/CN=late', days: -1 })
     for (const [file, code, ...values] of [
       [at('missing'), 'Unreadable'],
@@ -146,6 +147,7 @@ describe('readCredentials', () => {
       [at('cut.pem'), 'Damaged'],
       [at('text'), 'UnsupportedFormat'],
       [at('old.jks'), 'UnsupportedFormat', 'JKS'],
+      [at('old.jceks'), 'UnsupportedFormat', 'JKS'],
       [expired, 'Expired', 'O=example, CN=late'],
     ] as const)
       expect(await problemWith({ keyStore: storeAt(file) })).toMatchObject({
@@ -157,5 +159,20 @@ describe('readCredentials', () => {
     expect(await problemWith({ trustStore: storeAt(own.replace('.pem', '.key')) })).toMatchObject({
       code: 'NoCertificate',
     })
+  })
+})
+
+describe('a server with a CA from zab init', () => {
+  const ours = new Authority(directory, 'authority 2026-01-02T03:04:05')
+  const next = new Authority(directory, 'authority 2027-01-02T03:04:05')
+  const owner = { id: 2, hosts: ['other.test', 'localhost'] }
+
+  it.each([
+    ['no key store', undefined],
+    ['a certificate for only one of its hosts', storeAt(ours.issue({ subject: '/CN=server-2' }))],
+    ['a certificate for any host that names no server', storeAt(ours.issue({ names: 'DNS:proxy.test' }))],
+  ])('accepts %s, while it also trusts a second such CA', async (_, keyStore) => {
+    writeFileSync(at('both.pem'), [next, ours].map(({ file }) => readFileSync(file, 'utf8')).join(''))
+    expect(await problemWith({ keyStore, owner, trustStore: storeAt(at('both.pem')) })).toBeUndefined()
   })
 })

@@ -1,5 +1,5 @@
 // Tests reloading certificates while a server runs.
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, copyFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
@@ -78,4 +78,16 @@ it.each([
   }
   stop()
   expect([log.events, vi.getTimerCount()]).toEqual([events, 0])
+})
+
+it.each(['trust store', 'password file'])('reloads a changed %s, and starts no poll after a stop', async (changed) => {
+  const [trusted, passwordPath] = [authority.issue(), join(directory, 'password')]
+  writeFileSync(passwordPath, 'unused')
+  const settings = settingsFor({ trustStore: { ...storeAt(trusted), passwordPath } })
+  const { fingerprint } = value(await readKeyFiles(settings))
+  appendFileSync(changed === 'trust store' ? trusted : passwordPath, '\n')
+  useFakeClock()
+  await new Promise((renew) => watchKeyFiles(settings, fingerprint, renew, recordingLog())())
+  await endTurns()
+  expect(vi.getTimerCount()).toBe(0)
 })

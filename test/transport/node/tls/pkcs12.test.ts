@@ -56,3 +56,9 @@ it.each([
 it('rejects a truncated store', async () => {
   expect(await readPkcs12(bytesOf('mac').subarray(0, -1), PASSWORD)).toMatchObject({ left: { code: 'Damaged' } })
 })
+
+it('skips a MAC whose algorithm is unknown', async () => {
+  const [bytes, sha256] = [bytesOf('mac'), Buffer.from('608648016503040201', 'hex')]
+  bytes[bytes.lastIndexOf(sha256) + sha256.length - 1] = 0x7f
+  expect(value(await readPkcs12(bytes, 'other')).certificates).toHaveLength(1)
+})

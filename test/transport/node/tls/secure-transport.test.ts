@@ -247,7 +247,7 @@ describe('TLS', () => {
     const { port } = await openPort(transport.accept)
     const silent = await open(port)
     expect(await closed(silent)).toBe('')
-    expect(await log.lines.next()).toMatch(eventLine('tls.refused'))
+    expect(await log.lines.next()).toMatch(eventLine('tls.refused', 'handshake_timeout', 50))
     const slow = await open(port)
     slow.write(Buffer.from([0x16, 3, 1]))
     expect(await closed(slow)).toBe('')
@@ -297,6 +297,24 @@ describe('TLS', () => {
       await once(socket, 'readable')
       await once(socket.destroy(), 'close')
       expect(log.codes).toEqual(['not_serving'])
+    })
+
+    it.each([
+      ['waits alone', [true], true, []],
+      ['waits with another', [true, true], true, ['handshake_backlog']],
+      ['has sent nothing, while others wait', [false, true, true], false, []],
+    ])('blames a backlog only for its victims, if a client leaves that %s', async (_, hellos, isUseful, codes) => {
+      const { log, transport } = await endWith()
+      vi.stubGlobal('setImmediate', vi.fn())
+      onTestFinished(() => void vi.unstubAllGlobals())
+      const sockets = hellos.map((_, port) => new FakeSocket(undefined, port))
+      for (const socket of sockets) transport.accept(socket, vi.fn(), isUseful ? undefined : () => false)
+      for (const socket of sockets.filter((_, index) => hellos[index])) {
+        socket.push(Uint8Array.of(0x16))
+        await once(socket, 'readable')
+      }
+      for (const socket of sockets.slice(0, 1)) await once(socket.destroy(), 'close')
+      expect(log.codes).toEqual(codes)
     })
 
     it('closes the connection if the client disconnects', async () => {
