@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { subjectOf } from '../../src/wire/certificate.js'
 import { Authority } from '../support/certificates.js'
 import { sharedDirectory } from '../support/ensemble.js'
+import { fromHex } from './support.js'
 
 const directory = sharedDirectory()
 let authority: Authority
@@ -35,6 +36,24 @@ const PRINTED: readonly (readonly [subject: string, printed: string])[] = [
 describe('subjectOf', () => {
   it.each(PRINTED)('formats %s as Java does', (subject, printed) => {
     expect(subjectOf(asn1, derOf(subject))).toEqual(right(printed))
+  })
+
+  /** Returns a DER value with a short length. */
+  const der = (tag: string, content: string): string =>
+    tag + (content.length / 2).toString(16).padStart(2, '0') + content
+  const subjectWith = (attribute: string): string => der('30', der('31', der('30', attribute)))
+  const CN = '0603550403'
+
+  it.each([
+    ['a byte-order mark, NUL and CR', subjectWith(`${CN}0c06efbbbf00610d`), 'CN=\ufeff\\00a\\\r'],
+    ['a value that is no string', subjectWith(`${CN}020107`), 'CN=#020107'],
+    ['an attribute without a value', subjectWith(CN), undefined],
+    ['an attribute without a type', subjectWith('020107020107'), undefined],
+    ['a subject that is no sequence', '3100', undefined],
+    ['a subject with a truncated part', '30023105', undefined],
+  ])('formats or rejects a version 1 certificate with %s', (_, subject, printed) => {
+    const result = subjectOf(asn1, fromHex(der('30', der('30', `020101300030003000${subject}`))))
+    expect(isLeft(result) ? undefined : result.right).toBe(printed)
   })
 
   it('rejects truncated certificates and never throws on corrupt input', () => {

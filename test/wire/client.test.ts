@@ -251,10 +251,17 @@ describe('decoding of invalid and unusual requests', () => {
       acl: [{ permissions: 31, id: { scheme: '', id: '' } }],
       flags: 0,
     })
+    expect(requestOf('00000001 00000007 00000000 00000001 0000001f 00000002 6970 ffffffff 00000000')).toMatchObject({
+      acl: [{ id: { scheme: '', id: '' } }],
+    })
     // kazoo encodes an empty id as null, and the `auth` scheme needs no id.
     expect(
       requestOf('00000001 00000007 00000002 2f61 00000001 0000001f 00000004 61757468 ffffffff 00000000'),
     ).toMatchObject({ acl: [{ permissions: 31, id: { scheme: 'auth', id: '' } }] })
+  })
+
+  test.each(['2f61', '00000002 2f61'])('decodes the path of deleteContainer with or without a length: %s', (digits) => {
+    expect(requestOf(`00000001 00000014 ${digits}`)).toEqual({ op: 'deleteContainer', path: '/a' })
   })
 
   test('accepts an empty multi', () => {

@@ -7,8 +7,11 @@ import { UNTRUSTED, ZERO, zxid } from '../../src/core/zxid.js'
 import {
   decodeHandshake,
   decodeNotification,
+  decodeSender,
   encodeHandshake,
   encodeNotification,
+  encodePathTest,
+  testerOf,
   versionOf,
 } from '../../src/wire/election.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
@@ -31,6 +34,12 @@ describe('handshake', () => {
         }
       }),
     ))
+
+  test.each([0, 2])('carries the path test of server %i under an id that no member has (LIVE-1)', (id) => {
+    const handshake = { id: -1000 - id, addresses: ['0.0.0.0:0'] }
+    expect(value(decodeHandshake(encodePathTest(id)))).toMatchObject({ handshake })
+    expect([handshake.id, -999, id].map(testerOf)).toEqual([id, undefined, undefined])
+  })
 
   test('allows frames to follow in the same chunk', () => {
     const step = value(decodeHandshake(fromHex('ffffffffffff0000 0000000000000002 00000003 613a31 00000028')))
@@ -88,6 +97,24 @@ describe('notification', () => {
       // After the frame prefix, the text length is at offset 40 and the text is at offset 44.
       expect(toHex(frame.slice(4 + 36, 4 + 44))).toBe('000000020000003c')
       expect(new TextDecoder().decode(frame.slice(4 + 44))).toBe(text('100000000'))
+    })
+
+    test.each([
+      ['prod-1.a', false, undefined],
+      ['', true, { id: '' }],
+      ['e'.repeat(128), true, { id: 'a:b-c', confirmedAt: zxid(10, 2) }],
+    ])("carries the sender's ensemble, voter setting and history in comments (%#)", (tag, hasFixedVoters, history) => {
+      const sent = hasFixedVoters ? each : { ...each, configuration }
+      const frame = unframed(encodeNotification(sent, 'version=100000000', tag, history))
+      const ensembleId = tag || undefined
+      expect(decodeSender(frame)).toEqual({ ensembleId, hasFixedVoters, history, isOtherImplementation: false })
+      expect(value(decodeNotification(frame))).toEqual(sent)
+    })
+
+    test('attributes a frame without a leading tag to another implementation', () => {
+      const untagged = unframed(encodeNotification(each, 'version=0\n#ensemble=a\n'))
+      for (const frame of [untagged, untagged.subarray(0, 28)])
+        expect(decodeSender(frame)).toEqual({ hasFixedVoters: false, isOtherImplementation: true })
     })
 
     test('decodes a configuration that has at least one member', () => {

@@ -33,7 +33,8 @@ it('returns the frames in order, except for those that were taken from the newes
         expect(queue.length).toBe(model.length)
       }
       while (model.length > 0) shift()
-      expect([queue.first(), queue.bytes]).toEqual([undefined, 0])
+      queue.push([])
+      expect([queue.first(), queue.takeFromNewest(() => true), queue.bytes]).toEqual([undefined, undefined, 0])
       classify({ hasTaken })
     }),
   )

@@ -6,10 +6,12 @@ import { describe, expect, it } from 'vitest'
 import {
   arrayOf,
   MAX_JSON_LEVELS,
+  MAX_JSON_VALUES,
   oneOf,
   optional,
   readJson,
   record,
+  showErrors,
   taggedUnion,
   textUpTo,
   wholeNumber,
@@ -59,6 +61,30 @@ describe('readJson', () => {
     expect(read(value)).toEqual(messageWith(...values))
   })
 
+  it.each<[string, t.Mixed, readonly unknown[], readonly unknown[]]>([
+    ['wholeNumber', wholeNumber(1, 9), [1, 9], [0, 10, 1.5, '1']],
+    ['optional text', optional(textUpTo(3)), [undefined, 'abc'], [null, 'abcd', ['a']]],
+    ['arrayOf', shapes, [[], [{ kind: 'line' }]], [{}, [null], [{ kind: ['line'] }]]],
+  ])('agrees with the type guard of %s at its limits', (_, codec, valid, invalid) => {
+    expect([...valid, ...invalid].filter(codec.is)).toEqual(valid)
+    expect([...valid, ...invalid].filter((each) => !isLeft(codec.decode(each)))).toEqual(valid)
+  })
+
+  it('shows three errors, with their whole paths and the first 40 characters of their values', () => {
+    const codec = t.intersection([t.type({ a: t.record(t.string, t.null) }), t.type({})])
+    const partsFor = (a: object): readonly string[] => {
+      const result = codec.decode({ a })
+      return isLeft(result)
+        ? showErrors(result.left)
+            .split('; ')
+            .map((part) => part.replace(/: .* /, ' '))
+        : []
+    }
+    const [text, three] = ['x'.repeat(38), { 10: 7n, b1: 'x'.repeat(38), '1b': 'x'.repeat(39) }]
+    expect(partsFor(three)).toEqual(expect.arrayContaining(['a[10] 7n', `a.b1 "${text}"`, `a.1b "${text}x…`]))
+    expect([three, { ...three, c: 1, d: 1 }].map((a) => partsFor(a).length)).toEqual([3, 4])
+  })
+
   it('omits union member indexes from the error path', () => {
     const codec = t.type({ size: t.union([t.number, t.null]) })
     const result = readJson(codec, '{"size":"x"}')
@@ -92,4 +118,11 @@ it('limits the nesting, and ignores the brackets in strings', () => {
       expect(isLeft(readJson(t.unknown, json))).toBe(excess > 0)
     }),
   )
+})
+
+it('counts the levels and the values of objects too', () => {
+  const nested = (levels: number): string => `${'{"a":'.repeat(levels)}{},"b":{}${'}'.repeat(levels)}`
+  expect([1, 0].map((less) => isLeft(readJson(t.unknown, nested(MAX_JSON_LEVELS - less))))).toEqual([false, true])
+  const wide = (values: number): string => `[{"a":0}${',0'.repeat(values - 2)}]`
+  expect([0, 1].map((more) => isLeft(readJson(t.unknown, wide(MAX_JSON_VALUES + more))))).toEqual([false, true])
 })

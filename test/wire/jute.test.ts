@@ -27,6 +27,7 @@ describe('primitive codecs', () => {
   test('round-trips a zxid', () => roundTrip(anyZxid, J.zxid))
   test('round-trips a boolean', () => roundTrip(fc.boolean(), J.bool))
   test('round-trips a buffer', () => roundTrip(data, J.buffer))
+  test('round-trips a long buffer', () => roundTrip(fc.uint8Array({ minLength: 127, maxLength: 130 }), J.buffer))
   test('round-trips a string', () => roundTrip(fc.option(text, { nil: null }), J.nullableString))
 
   test('encodes a number and the equal bigint identically', () =>
@@ -127,6 +128,17 @@ describe('Reader safety', () => {
     const reader = new Reader(fromHex(digits), 0, 4, 8)
     expect(reader.string()).toBe('')
     expect(reader.error?.kind).toBe(kind)
+  })
+
+  test.each([
+    ['fffffffe', 'BadLength', 0],
+    ['00000002 00000001', 'Truncated', 12],
+    ['00000002 00000001 00000002', 'TooLong', 0],
+    ['00000001 00000001', undefined, 0],
+  ])('reads the vector %s as %s if one element is allowed', (digits, kind, needed) => {
+    const reader = new Reader(fromHex(digits), 0, undefined, undefined, { elements: 1 })
+    J.vector(J.int, 4).read(reader, 'list')
+    expect([reader.error?.kind, reader.needed]).toEqual([kind, needed])
   })
 
   test('rejects null for a required string, and a long outside the safe integer range', () => {

@@ -8,8 +8,10 @@ import {
   decodeLogHeader,
   encodeLogHeader,
   encodeLogRecord,
+  previousZxidIn,
   resynchronize,
   scanRecord,
+  setPreviousZxid,
 } from '../../src/wire/log.js'
 import { zxid } from '../../src/core/zxid.js'
 import { encodeTransaction } from '../../src/wire/transaction.js'
@@ -53,6 +55,25 @@ test('writes the expected header and starts the second record at offset 77', () 
   const scan = scanRecord(file, 16, true)
   expect(scan.kind === 'Record' && scan.next).toBe(77)
 })
+
+test('stores the preceding zxid in a header that stays valid (RECV-15)', () => {
+  const [file, previous] = [fileOf(three), zxid(3, 0xfffffffe)]
+  setPreviousZxid(file, previous)
+  expect([previousZxidIn(file), scanAll(file).payloads]).toEqual([previous, three])
+})
+
+test.each([
+  [31, 'Record', undefined],
+  [32, 'Record', 16],
+  [40, 'Record', 16],
+  [41, 'Corrupt', undefined],
+])(
+  'scans a last payload of %i bytes as %s at a limit of 40, and searches only for transactions',
+  (length, kind, at) => {
+    const file = fileOf([new Uint8Array(length).fill(1)], length < 32 ? 1 : 0)
+    expect([scanRecord(file, 16, true, 40).kind, resynchronize(file, 0, 40)]).toEqual([kind, at])
+  },
+)
 
 test('round-trips records with or without padding', () =>
   fc.assert(

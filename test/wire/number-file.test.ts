@@ -24,6 +24,10 @@ describe('epoch files', () => {
     )
   })
 
+  it('may hold the largest epoch, with the whitespace of an editor', () => {
+    expect(decodeEpoch(bytesOf(' 2147483647\r\n'))).toEqual(right(0x7fffffff))
+  })
+
   it('are rejected if their content is not a valid epoch', () => {
     for (const text of ['', '-1', '2147483648', '1e3', '0x10', '1 2', 'one', '99999999999'])
       expect(isLeft(decodeEpoch(bytesOf(text))), text).toBe(true)

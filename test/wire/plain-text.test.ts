@@ -32,6 +32,16 @@ describe('untrusted text', () => {
     expect(HOSTILE_TEXT).toMatch(UNPRINTABLE)
   })
 
+  it.each([
+    ['a\tb\nc', 5, 'a b c'],
+    ['\u{e0001}', 12, String.raw`\udb40\udc01`],
+    ['abcdef', 5, 'abcde… 6'],
+    ['a\u001b', 5, String.raw`a\u00… 2`],
+    ['\0😀😀', 9, String.raw`\u0000😀… 5`],
+  ])('is escaped, and keeps its length if it is truncated (%#)', (text, maxLength, expected) => {
+    expect(plainLine(text, maxLength).replace(/\((\d+) \w+\)$/, '$1')).toBe(expected)
+  })
+
   it.each(['lines', 'json'] as const)('is sanitized in the %s output mode', (kind) => {
     expect(render(kind)).not.toMatch(UNPRINTABLE)
     for (const line of kind === 'json' ? render(kind).trim().split('\n') : []) JSON.parse(line)

@@ -5,12 +5,21 @@ import { describe, expect, test } from 'vitest'
 import { ZERO, zxid } from '../../src/core/zxid.js'
 import type { Packet } from '../../src/server/packet.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
+import { secret } from '../../src/service/secret.js'
 import { databaseFold } from '../../src/service/snapshot.js'
 import { Writer } from '../../src/wire/jute.js'
-import { encodePacket, encodeSnapshotStream, packetType, QuorumDecoder, RECORD_BYTES } from '../../src/wire/quorum.js'
+import {
+  encodeCommitted,
+  encodePacket,
+  encodeSnapshotStream,
+  packetType,
+  partsOfLargePacket,
+  QuorumDecoder,
+  RECORD_BYTES,
+} from '../../src/wire/quorum.js'
 import type { DecodedPacket, SnapshotCopy } from '../../src/wire/quorum.js'
 import { encodeSnapshot } from '../../src/wire/snapshot.js'
-import { leaderPacket, learnerPacket } from './arbitraries.js'
+import { entry, leaderPacket, learnerPacket } from './arbitraries.js'
 import { collected, collectingFold } from './collecting-fold.js'
 import { chunksOf, concat, encoded, feedAndOverwrite, fromHex, toHex, value } from './support.js'
 
@@ -53,6 +62,30 @@ describe('quorum packet codecs', () => {
       { numRuns: 100 },
     ),
   )
+
+  test('encode a transaction alike in one piece, in shared parts and from the log', () =>
+    fc.assert(
+      fc.property(fc.constantFrom('PROPOSAL' as const, 'INFORM' as const), entry, (type, entry) => {
+        const [{ bytes }, commit] = [entry.transaction, { type: 'COMMIT', zxid: entry.zxid } as const]
+        const parts = partsOfLargePacket({ type, entry }, bytes.length - 1) ?? []
+        expect([concat(parts), parts.includes(bytes)]).toEqual([bytesOf({ type, entry }), true])
+        expect(partsOfLargePacket({ type, entry }, bytes.length) ?? partsOfLargePacket(commit, 0)).toBeUndefined()
+        const logged = encoded((writer) => encodeCommitted(writer, entry.zxid, bytes))
+        expect(logged).toEqual(concat([bytesOf({ type: 'PROPOSAL', entry }), bytesOf(commit)]))
+      }),
+      { numRuns: 20 },
+    ))
+
+  test.each([
+    ['0f'.repeat(32), { scheme: 'https', host: 'zoo-1.example', port: 8443 }],
+    [undefined, { scheme: 'http', host: '::1', port: 80 }],
+    ['0f'.repeat(32), undefined],
+  ] as const)("carry the leader's secret and status page in NEWLEADER (%#)", (text, address) => {
+    const packet: Packet = { type: 'NEWLEADER', epoch: 3, ...(text && { secret: secret(text) }) }
+    const bytes = encoded((writer) => encodePacket(writer, packet, { ...context, statusAddress: () => address }))
+    const [{ packet: found, statusAddress } = expect.unreachable()] = value(decoderOf('leader').feed(bytes))
+    expect([found.type === 'NEWLEADER' && found.secret?.reveal(), statusAddress]).toEqual([text, address])
+  })
 
   test('copy exactly the body of each snapshot, however the bytes are split', () =>
     fc.assert(
@@ -226,6 +259,40 @@ describe('time and memory bounds', () => {
     // Duplicate commits do not release memory.
     const cheating = proposals.flatMap((proposal) => [proposal, ...commits.slice(0, 1)])
     expect(readsAll([uptodate, ...cheating], 5000)).toBe(false)
+  })
+
+  test.each(['records', 'bytes'])('limits the %s of the proposals that stay uncommitted, in a long run', (unit) => {
+    const counterOf = (number: number): string => number.toString(16).padStart(8, '0')
+    const proposal = (number: number) => packetOf(packetType.PROPOSAL, counterOf(number), multi(counterOf(number), 4))
+    // A proposal with four operations counts as two records.
+    const held = {
+      records: Infinity,
+      bytes: Infinity,
+      [unit]: 3 * (unit === 'records' ? 2 : multi(counterOf(1), 4).length),
+    }
+    const decoder = new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, held, fold: collectingFold })
+    expect(decoder.isSyncComplete).toBe(false)
+    value(decoder.feed(concat([bytesOf({ type: 'UPTODATE' }), proposal(1), proposal(2), proposal(3)])))
+    for (let number = 1; number <= 1100; number++) {
+      const commit = bytesOf({ type: number % 2 ? 'COMMIT' : 'COMMITANDACTIVATE', zxid: zxid(1, number), leader: 1 })
+      value(decoder.feed(concat([commit, packetOf(99, '0', commit), proposal(number + 3)])))
+    }
+    const stale = bytesOf({ type: 'COMMIT', zxid: zxid(1, 1) })
+    expect(decoder.feed(concat([stale, proposal(1104)]))).toMatchObject({ left: { kind: 'TooLong' } })
+  })
+
+  test.each([
+    ['up to the first limit', false, 16, undefined],
+    ['beyond the first limit', false, 17, 'TooLong'],
+    ['beyond the first limit of a trusted learner', true, 17, undefined],
+  ])('limits the identities of each request, and not the sum of all requests: %s', (_, isTrusted, length, kind) => {
+    const sizes = { maximumLength: LIMIT, maximumFirstLength: 32, held: { records: 1, bytes: 1 } }
+    const decoder = new QuorumDecoder({ sender: 'learner', ...sizes, fold: collectingFold })
+    if (isTrusted) decoder.trust()
+    const ids = ['', 'a'.repeat(length)].map((id) => ({ scheme: '', id }))
+    const bytes = bytesOf({ type: 'REQUEST', request: { sessionId: 1n, cxid: 1, request: { op: 'ping' }, ids } })
+    const result = decoder.feed(concat([bytes, bytes, bytes.subarray(0, 3)]))
+    expect(isLeft(result) ? result.left.kind : decoder.unfinishedBytes).toBe(kind ?? 3)
   })
 
   test('limits the number of operations and identities in a request from a learner', () => {
@@ -435,6 +502,8 @@ describe('unexpected and invalid packets', () => {
       'leader',
       '00000013 0000000100000002 0000002c 0000000000000003 0000000000000001 00000000 0000000100000001 0000000000000001 fffffff6 00001770 ffffffff',
     ],
+    ['a negative count of identities', 'learner', '00000003 0000000000000000 ffffffff fffffffe'],
+    ['a grant of negative age', 'leader', '00000005 0000000000000000 0000000c 00000000 ffffffff 00000000 ffffffff'],
     ['a truncated session in a PING', 'learner', '00000005 0000000000000000 00000003 000000 ffffffff'],
     ['a three-byte LearnerInfo', 'learner', '0000000b 0000000000000000 00000003 000000 ffffffff'],
     [

@@ -1,4 +1,5 @@
 // Tests that snapshot files round-trip for any chunking, and that any changed byte is detected.
+import { Readable } from 'node:stream'
 import ADLER32 from 'adler-32'
 import fc from 'fast-check'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
@@ -6,7 +7,12 @@ import { describe, expect, test } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import type { SnapshotItem } from '../../src/service/snapshot.js'
-import { encodeSnapshotFile, isCompleteSnapshotFile, SnapshotFileDecoder } from '../../src/wire/snapshot-file.js'
+import {
+  encodeSnapshotFile,
+  isCompleteSnapshotFile,
+  isSealed,
+  SnapshotFileDecoder,
+} from '../../src/wire/snapshot-file.js'
 import type { DecodedSnapshotFile, SnapshotDigest } from '../../src/wire/snapshot-file.js'
 import { anyZxid, long, snapshotItems } from './arbitraries.js'
 import { itemsFold } from './collecting-fold.js'
@@ -122,12 +128,36 @@ describe('damaged snapshot files', () => {
     }
   })
 
-  test('ignores a digest of a later version', () => {
+  test('recognizes the final checksum for any chunking, and misses it after a change or a truncation', async () => {
+    const bytes = file(digest, NAME)
+    const variants = [bytes, bytes.with(20, 1), bytes.subarray(0, -1), bytes.subarray(0, 5)]
+    for (const cuts of [[], [3, 10, 14, bytes.length - 5]]) {
+      const verdicts = await Promise.all(variants.map((each) => isSealed(Readable.from(chunksOf(each, cuts)))))
+      expect(verdicts).toEqual([true, false, false, false])
+    }
+  })
+
+  test('reports the offset in the file at which it has found the damage', () => {
+    const bytes = file(undefined, undefined)
+    const errors = [bytes.subarray(0, 50), bytes.with(20, 1)].map((damaged) => {
+      const decoder = new SnapshotFileDecoder(itemsFold, LIMIT)
+      value(decoder.feed(damaged))
+      return { ...decoder.finish(NAME), isLayoutKnown: decoder.isLayoutKnown }
+    })
+    expect(errors).toMatchObject([
+      { left: { kind: 'Truncated', offset: 50 }, isLayoutKnown: false },
+      { left: { kind: 'BadChecksum', offset: bytes.length }, isLayoutKnown: false },
+    ])
+  })
+
+  test.each([1, 3])('ignores a digest of version %i', (version) => {
     const bytes = Buffer.from(file(digest, undefined))
     // The version follows the zxid. The checksum follows the digest.
     const versionAt = file(undefined, undefined).length + 8
     const checksumAt = versionAt + 12
-    bytes.writeInt32BE(3, versionAt)
+    bytes.writeInt32BE(version, versionAt)
+    // Version 1 has a string, here of four characters.
+    bytes.writeInt32BE(version === 1 ? 4 : 99, versionAt + 4)
     bytes.writeBigInt64BE(BigInt(ADLER32.buf(bytes.subarray(0, checksumAt)) >>> 0), checksumAt)
     expect(decode([bytes]).digest).toBeUndefined()
   })
@@ -143,10 +173,11 @@ describe('damaged snapshot files', () => {
     const decoder = new SnapshotFileDecoder({ ...itemsFold, finish: () => left('no parent') }, LIMIT)
     value(decoder.feed(file(digest, undefined)))
     expect(decoder.finish(NAME)).toMatchObject({ left: { kind: 'BadValue', what: 'no parent' } })
+    expect(decoder.isLayoutKnown).toBe(true)
   })
 
   test('isCompleteSnapshotFile rejects a short file or a wrong ending', () => {
-    expect(isCompleteSnapshotFile(9, fromHex('000000012f'))).toBe(false)
+    expect([9, 10].map((size) => isCompleteSnapshotFile(size, fromHex('000000012f')))).toEqual([false, true])
     expect(isCompleteSnapshotFile(10, fromHex('000000012e'))).toBe(false)
     expect(isCompleteSnapshotFile(10, fromHex('0000'))).toBe(false)
   })

@@ -1,4 +1,4 @@
-/** Tests that the snapshot encoder pauses during long scans, so that the server can keep serving requests. */
+/** Tests the tables of a snapshot, and that the encoder pauses, so that the server can keep serving requests. */
 import { describe, expect, it } from 'vitest'
 import type { Acl } from '../../src/service/acl.js'
 import type { SnapshotItem } from '../../src/service/snapshot.js'
@@ -7,6 +7,7 @@ import { ZERO_STAT } from '../../src/service/stat.js'
 import { Reader } from '../../src/wire/jute.js'
 import { encodeSnapshot, SnapshotDecoder } from '../../src/wire/snapshot.js'
 import { itemsFold } from './collecting-fold.js'
+import { fromHex } from './support.js'
 
 const listOf = (entries: number, salt: number): readonly Acl[] =>
   Array.from({ length: entries }, (_, index) => ({
@@ -50,4 +51,24 @@ it('shares one interned ACL object among decoded nodes with equal ACLs', () => {
   const lists = found.map((item) => 'acl' in item && item.acl)
   expect(lists).toHaveLength(3)
   for (const each of lists) expect(each).toBe(list)
+})
+
+it('ends a chunk with the session, ACL or node that fills it', () => {
+  const sessions = [1n, 2n, 3n].map((id) => ({ kind: 'session', id, timeoutMs: 1 }) as const)
+  const node = { kind: 'node', path: '', data: null, acl: listOf(1, 1), stat: ZERO_STAT } as const
+  // A count takes 4 bytes, a session 12, the ACL 33, the node 76 and the end mark 5.
+  expect([...encodeSnapshot([...sessions, node], 28)].map(({ length }) => length)).toEqual([28, 12 + 4 + 33, 76, 5])
+  expect(() => [...encodeSnapshot(Object.assign([node], { tables: () => [] }))]).toThrow('ACL')
+})
+
+it.each([
+  ['a negative count of sessions', 'ffffffff', 'BadLength'],
+  ['a null ACL', '00000000 00000001 0000000000000001 ffffffff 00000001 2f', undefined],
+  ['an ACL of negative length', '00000000 00000001 0000000000000001 fffffffe', 'BadLength'],
+  ['the start of the longest ACL', '00000000 00000001 0000000000000001 00000002', 'Truncated'],
+  ['the start of a longer ACL', '00000000 00000001 0000000000000001 00000003', 'BadLength'],
+])('checks the lengths in a table with %s', (_, digits, kind) => {
+  const [reader, decoder] = [new Reader(fromHex(digits)), new SnapshotDecoder(itemsFold, 24)]
+  while (!decoder.isDone() && !reader.hasFailed()) decoder.readRecord(reader)
+  expect(reader.error?.kind).toBe(kind)
 })

@@ -4,7 +4,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
 import type { Transaction, TransactionRecord } from '../../src/service/transaction.js'
-import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
+import { decodeTransaction, encodeTransaction, measureTransaction } from '../../src/wire/transaction.js'
 import { anyZxid, transaction } from './arbitraries.js'
 import { fromHex, toHex, value } from './support.js'
 
@@ -90,6 +90,7 @@ describe('transaction byte layout', () => {
 describe('legacy and invalid formats', () => {
   test('decodes a closeSession that has no paths, with or without a digest', () => {
     expect(recordOf(header('fffffff5'))).toEqual({ type: 'closeSession', paths: undefined })
+    expect(recordHex({ type: 'closeSession', paths: undefined })).toBe('')
     const bytes = fromHex(`${header('fffffff5')} 00000002 0000000051c6d660`)
     const { record, digest } = value(decodeTransaction(bytes)).transaction
     expect({ record, digest }).toEqual({ record: { type: 'closeSession', paths: undefined }, digest: 0x51c6d660n })
@@ -115,4 +116,33 @@ describe('legacy and invalid formats', () => {
     const result = decodeTransaction(fromHex(digits))
     expect(isLeft(result) && result.left.kind).toBe(kind)
   })
+})
+
+const SESSION = `${header('fffffff6')} 00001770`
+
+test.each([
+  ['with a digest', `${SESSION} 00000002 0000000051c6d660 42`, { kind: 'Whole', length: 48, isAmbiguous: false }],
+  ['before a few other bytes', `${SESSION} 42`, { kind: 'Whole', length: 36, isAmbiguous: false }],
+  [
+    'before bytes that are no digest',
+    `${SESSION} 42${'00'.repeat(11)}`,
+    { kind: 'Whole', length: 36, isAmbiguous: false },
+  ],
+  ['with a list of paths', `${header('fffffff5')} 00000000`, { kind: 'Whole', length: 36, isAmbiguous: false }],
+  [
+    'with a truncated list of paths',
+    `${header('fffffff5')} 00000001`,
+    { kind: 'Whole', length: 32, isAmbiguous: true },
+  ],
+  ['with a truncated path', `${header('00000002')} 00000005 2f`, { kind: 'Prefix', minimumLength: 41 }],
+  ['of an unknown type', header('00000063'), { kind: 'Malformed' }],
+])('measures a transaction %s', (_, digits, extent) => expect(measureTransaction(fromHex(digits))).toEqual(extent))
+
+test.each([
+  [46, false],
+  [47, true],
+])('shares %i bytes of data with the other 46 of a transaction only if they outweigh them', (length, isShared) => {
+  const sent = withRecord({ type: 'setData', path: '/a', data: new Uint8Array(length), version: 1 })
+  const { bytes, record } = value(decodeTransaction(encodeTransaction(zxid(1, 1), sent).slice())).transaction
+  expect(record.type === 'setData' && record.data?.buffer === bytes.buffer).toBe(isShared)
 })
