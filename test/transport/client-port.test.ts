@@ -694,6 +694,14 @@ it.each([
   expect(info.mock.calls).toEqual([[messageWith(...values), 'client.ended']])
 })
 
+it('disconnects only the client if a string of its request is too long for the runtime', async () => {
+  const { connectSession, log, takeEvents } = await startWithFakes()
+  const socket = await connectSession()
+  const decode = vi.spyOn(TextDecoder.prototype, 'decode').mockImplementation(() => expect.fail('ERR_STRING_TOO_LONG'))
+  await socket.receive(requests(1, 1, { op: 'sync', path: '/é' })).finally(() => decode.mockRestore())
+  expect([takeEvents(), log.codes]).toEqual([['ClientClosed'], ['protocol_error']])
+})
+
 it('logs only the first NOAUTH of a connection', async () => {
   const { connectSession, log, send, takeEvents } = await startWithFakes()
   await connectSession()

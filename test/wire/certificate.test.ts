@@ -49,6 +49,7 @@ describe('subjectOf', () => {
     ['a value that is no string', subjectWith(`${CN}020107`), 'CN=#020107'],
     ['an attribute without a value', subjectWith(CN), undefined],
     ['an attribute without a type', subjectWith('020107020107'), undefined],
+    ['a malformed time', subjectWith(`${CN}180161`), undefined],
     ['a subject that is no sequence', '3100', undefined],
     ['a subject with a truncated part', '30023105', undefined],
   ])('formats or rejects a version 1 certificate with %s', (_, subject, printed) => {
