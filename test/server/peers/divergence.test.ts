@@ -2,7 +2,14 @@
 import { describe, expect, it } from 'vitest'
 import * as Sequences from '../../../src/core/sequence.js'
 import { zxid } from '../../../src/core/zxid.js'
-import { checkDigest, initial, recordDigest, type Trust } from '../../../src/server/peers/divergence.js'
+import {
+  checkDigest,
+  checkSuspicion,
+  initial,
+  isCheckDue,
+  recordDigest,
+  type Trust,
+} from '../../../src/server/peers/divergence.js'
 import type { Server } from '../../../src/server/state.js'
 import { digestOf, draftOf, empty, finish } from '../../../src/service/database.js'
 import * as Trees from '../../../src/service/tree.js'
@@ -107,4 +114,22 @@ it('records a digest every 128 transactions, and keeps the last 1024', () => {
   expect(kept).toHaveLength(1024)
   expect(kept[0]).toEqual({ zxid: zxid(3, 256), digest: digestOf(empty) })
   expect(kept.at(-1)?.zxid).toEqual(zxid(3, 128 * 1025))
+})
+
+it.each([
+  ['another voter runs Apache ZooKeeper', 2, 1, 'Confirmed'],
+  ['its leader runs Apache ZooKeeper', 3, 1, 'Tolerated'],
+  ['a voter that runs Apache ZooKeeper may have led that epoch', 2, 0, 'Tolerated'],
+  ['only a non-member runs Apache ZooKeeper', 9, 0, 'Confirmed'],
+])('judges a mismatch once, and tolerates it only if its digest may be wrong: %s', (_, other, epoch, standing) => {
+  const server = startWith().ensemble.server(1)
+  const divergedAt = zxid(epoch, 1)
+  const replica = {
+    ...server,
+    lastProcessed: divergedAt,
+    knownPeers: { ...server.knownPeers, otherImplementations: [other] },
+  }
+  const { effects, state } = checkSuspicion(replica, { ...initial, divergedAt, mismatches: 1 })
+  expect(effects).toEqual(standing === 'Tolerated' ? [] : [{ kind: 'Suspect', divergedAt }])
+  expect([state.standing, isCheckDue(replica, state)]).toEqual([standing, false])
 })

@@ -15,6 +15,7 @@ import { initial, type ServerConfig, step } from '../../../src/server/server.js'
 import { configOf, Ensemble } from '../ensemble.js'
 import { bytes, create, getData, reconfig } from '../requests.js'
 import { integersIn, lineWith } from '../../support/messages.js'
+import { empty, withConfigurationText } from '../../../src/service/database.js'
 
 const { OK, BADARGUMENTS, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGDISABLED, RECONFIGINPROGRESS } = errorCode
 
@@ -321,5 +322,40 @@ describe('the first committed configuration (RECFG-9)', () => {
       expect(committed.members.map(({ host }) => host)).toEqual(hosts)
       expect(textAt(ensemble, server)).toBe(renderConfigurationText(committed))
     }
+  })
+})
+
+describe('the configuration in a tree', () => {
+  const LOGGED = Zxids.zxid(1, 5)
+  const treeAt = (version: Zxids.Zxid) => {
+    const { ensemble } = configOf({ participants: 3, hostOf: () => 'logged' }, 1).core
+    return withConfigurationText(empty, renderConfigurationText({ ...ensemble, version }), version)
+  }
+  const configWith = (joiners: number, host = 'listed'): ServerConfig => {
+    const config = configOf({ participants: 3, joiners, hostOf: () => host }, 2)
+    return { ...config, configurationText: renderConfigurationText(config.core.ensemble) }
+  }
+
+  it.each([
+    ['stays with reconfiguration', configWith(1), LOGGED, LOGGED, ['logged', 'logged', 'logged']],
+    ['is replaced if it is a copy of a zoo.cfg', configWith(1), Zxids.ZERO, Zxids.ZERO, ['listed', 'listed', 'listed']],
+    [
+      'is replaced if no transaction has logged it',
+      configWith(0),
+      Zxids.zxid(1, 0),
+      Zxids.ZERO,
+      ['listed', 'listed', 'listed'],
+    ],
+    [
+      'takes the hosts of zoo.cfg without reconfiguration',
+      configWith(0),
+      LOGGED,
+      LOGGED,
+      ['listed', 'listed', 'listed'],
+    ],
+    ["keeps this server's host instead of a wildcard", configWith(0, '::'), LOGGED, LOGGED, ['::', 'logged', '::']],
+  ])('%s', (_, config, before, after, hosts) => {
+    const found = configurationIn(withConfigurationNode(config, treeAt(before)))
+    expect([found?.version, found?.members.map(({ host }) => host)]).toEqual([after, hosts])
   })
 })

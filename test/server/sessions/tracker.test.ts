@@ -82,3 +82,14 @@ describe('session status', () => {
     expect(Trackers.statusOf(SortedMaps.get(Trackers.forget(one, 1n), 1n), 1)).toBe('expired')
   })
 })
+
+it.each([
+  [3000, 20_000, 20_000],
+  [60_000, 30_000, 36_000],
+  [0, 0, 16_000],
+])('postpones a deadline of 16 s by %i ms at the time %i to %i, within one timeout', (byMs, nowMs, deadlineMs) => {
+  expect(SortedMaps.get(Trackers.postpone(one, byMs, nowMs, TICK), 1n)).toEqual({
+    ...SortedMaps.get(one, 1n),
+    deadlineMs,
+  })
+})
