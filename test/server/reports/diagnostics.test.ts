@@ -11,6 +11,7 @@ import { lineOf } from '../../../src/server/reason.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { Server } from '../../../src/server/server.js'
 import * as Leases from '../../../src/server/sessions/lease.js'
+import { reportSynchronization } from '../../../src/server/reports/diagnostics.js'
 
 const LEADER = 3
 
@@ -264,4 +265,74 @@ it('logs an expiry at the leader, and at a follower only if it deletes nodes', (
   expect(reasonsAt(2)).toMatchObject([expired, expired])
   expect(reasonsAt(2)).toContainEqual({ ...expired, detail: messageWith(1, '/lock') })
   expect(reasonsAt(1)).toEqual([{ code: 'expired_by_leader', detail: messageWith('/lock') }])
+})
+
+describe('the end of a role', () => {
+  const endingsOf = (ensemble: Ensemble, id: ServerId, events: readonly ServerEvent[], changes?: Partial<Server>) =>
+    ensemble.preview(id, events, changes).filter((each) => each.kind === 'Ended')
+  const polls = Array.from({ length: 20 }, (): ServerEvent => ({ kind: 'Polled', hasProgressed: false }))
+  const stalled = { limit: ['initLimit', 20_000, 'ms'], detail: messageWith(10_000) }
+
+  it.each<[Packet, string | number]>([
+    [{ type: 'DIFF', zxid: zxid(1, 9) }, '1:9'],
+    [{ type: 'LEADERINFO', epoch: 77 }, 77],
+    [{ type: 'NEWLEADER', epoch: 0 }, 0],
+  ])('names the refused packet %j, and is quiet if that refusal repeats', (packet, fact) => {
+    const { ensemble } = withPausedLeader(1)
+    const events = [{ kind: 'Received', from: LEADER, side: 'leader', packet }] as const
+    const [first] = endingsOf(ensemble, 1, events)
+    expect(first).toMatchObject({
+      isQuiet: false,
+      reason: { code: 'leader_refused', detail: messageWith(packet.type, fact) },
+    })
+    expect(first?.reason.detail).not.toContain('#a-server-without-a-vote-is-ahead')
+    expect(endingsOf(ensemble, 1, events, { leaderRefusal: first?.reason.detail })).toMatchObject([{ isQuiet: true }])
+  })
+
+  it('is quiet if the packet check has logged the refusal, and takes no premature entry for a gap', () => {
+    const reasons = [zxid(5, 1), zxid(1, 2)].map((at) => {
+      const { awaitSync, ensemble, entryAt } = withPausedLeader(1)
+      awaitSync()
+      const packet = { type: 'PROPOSAL', entry: { ...entryAt(2), zxid: at } } as const
+      return endingsOf(ensemble, 1, [{ kind: 'Received', from: LEADER, side: 'leader', packet }])
+    })
+    expect(reasons.flat()).toMatchObject([
+      { isQuiet: true, reason: { code: 'leader_refused', detail: messageWith('5:1') } },
+      { isQuiet: false, reason: { code: 'leader_refused', detail: messageWith('PROPOSAL', '1:2') } },
+    ])
+  })
+
+  it('reports the stall of a learner and of an elected server that has no learners', () => {
+    const ensemble = new Ensemble({ participants: 2 })
+    for (const id of [1, 2]) ensemble.inject({ kind: 'restart', server: id })
+    const endings = [1, 2].map((id) => {
+      while (['Stopped', 'Looking'].includes(ensemble.server(id).peer.role.kind)) ensemble.runSome(1, 1000)
+      return endingsOf(ensemble, id, polls)
+    })
+    expect(endings.flat()).toMatchObject(
+      ['leader_silent', 'quorum_lost'].map((code) => ({ reason: { code, ...stalled } })),
+    )
+  })
+})
+
+it('logs the range that a learner receives from the log', () => {
+  expect(reportSynchronization(2, { after: zxid(1, 5), upTo: zxid(1, 9) })).toMatchObject({
+    line: ['info', messageWith(2, '1:5', '1:9'), 'learner.synchronized'],
+  })
+})
+
+it.each([
+  ['TRUNC', 40_000],
+  ['SNAP', 4000],
+])('logs the %s that removes an uncommitted write of a former leader', (type, timeoutMs) => {
+  const ensemble = Ensemble.started({ participants: 3 })
+  // Once the new leader has expired the session, the two histories branch.
+  const client = ensemble.connect(LEADER, { timeoutMs })
+  ensemble.inject({ kind: 'isolate', server: LEADER })
+  client.request(create('/lost'))
+  ensemble.advance(30_000)
+  ensemble.inject({ kind: 'reset', first: 2, second: LEADER })
+  ensemble.inject({ kind: 'heal' })
+  ensemble.advance(5000)
+  expect(ensemble.logged(2, 'learner.synchronized').at(-1)).toEqual(messageWith(LEADER, type))
 })

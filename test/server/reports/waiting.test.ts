@@ -3,7 +3,14 @@ import { describe, expect, it } from 'vitest'
 import type { LeaderPhase, Learner, LearnerPhase, LearnerStage, Role } from '../../../src/core/state.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
-import { describeRemoval, missingVotesOf, type Wait, waitingFor, waitOf } from '../../../src/server/reports/waiting.js'
+import {
+  describeMissedRemoval,
+  describeRemoval,
+  missingVotesOf,
+  type Wait,
+  waitingFor,
+  waitOf,
+} from '../../../src/server/reports/waiting.js'
 import { staticConfiguration } from '../../../src/core/configuration.js'
 import { finalVote, looking, peer } from './waiting-peer.js'
 import { integersIn, lineWith } from '../../support/messages.js'
@@ -111,4 +118,18 @@ it.each([
   const committed = { ...staticConfiguration([1, 2]), version }
   const text = describeRemoval({ self, role: looking([]), configuration: { committed, lastSeen: committed } })
   expect(text !== undefined).toBe(isRemoved)
+})
+
+it.each([
+  [2, [], [2]],
+  [2, [1], []],
+  [3, [], []],
+])('considers a missed removal of server %i only if it is a member that lacks votes: %j', (self, received, ids) => {
+  const committed = { ...staticConfiguration([1, 2]), version: zxid(1, 1) }
+  const text = describeMissedRemoval({
+    self,
+    role: looking(received),
+    configuration: { committed, lastSeen: committed },
+  })
+  expect(integersIn(text ?? '')).toEqual(ids)
 })
