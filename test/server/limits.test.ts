@@ -10,7 +10,7 @@ import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Request } from '../../src/service/request.js'
 import * as Watches from '../../src/service/watch.js'
 import type { ServerEffect } from '../../src/server/effect.js'
-import type { ServerLimits } from '../../src/server/limits.js'
+import { MAX_PENDING_PER_CONNECTION, type ServerLimits } from '../../src/server/limits.js'
 import { serverLimits } from '../../src/server/limits.js'
 import { sizeOf } from '../../src/server/replies.js'
 import { errorCode } from '../../src/service/error.js'
@@ -428,5 +428,37 @@ describe('request queue', () => {
     const { outstandingRequests, outstandingBytes, connections } = ensemble.server(1)
     expect([outstandingRequests, outstandingBytes, connections.size]).toEqual([0, 0, 0])
     expect(Sequences.isEmpty(ensemble.server(1).paused)).toBe(true)
+  })
+})
+
+describe('a hard limit', () => {
+  const reasonsOf = (ensemble: Ensemble) =>
+    ensemble.effects(1).flatMap((each) => (each.kind === 'ClientClose' ? [[each.connection, each.reason]] : []))
+
+  it('admits pending bytes up to the limit, and closes the sender if its share is as large as any', () => {
+    const ensemble = started({ outstandingBytesAtMost: 3 * BYTES_PER_REQUEST })
+    const [sender, other] = [ensemble.connect(1), ensemble.connect(1)]
+    ensemble.holdsPersisted = true
+    for (const client of [other, other, sender]) client.request(create('/a'))
+    expect(reasonsOf(ensemble)).toEqual([])
+    sender.request(create('/a'))
+    const limit = [expect.any(String), 3 * BYTES_PER_REQUEST, 'bytes']
+    expect(reasonsOf(ensemble)).toEqual([[sender.connection, { code: 'too_many_requests', limit }]])
+  })
+
+  it('closes a connection whose requests keep arriving although it is paused', () => {
+    const ensemble = Ensemble.started({ participants: 1 })
+    const client = queueReadsBehindWrite(ensemble, 1, 1)
+    ensemble.alter(1, (server) => {
+      const connection = SortedMaps.get(server.connections, client.connection) ?? expect.fail()
+      const write = Sequences.first(connection.pending) ?? expect.fail()
+      const pending = Sequences.fromArray(Array.from({ length: MAX_PENDING_PER_CONNECTION - 1 }, () => write))
+      return { ...server, connections: SortedMaps.set(server.connections, connection.id, { ...connection, pending }) }
+    })
+    client.request(exists('/'))
+    expect(client.isClosed).toBe(false)
+    client.request(exists('/'))
+    const limit = [expect.any(String), MAX_PENDING_PER_CONNECTION]
+    expect(reasonsOf(ensemble)).toEqual([[client.connection, { code: 'too_many_requests', limit }]])
   })
 })

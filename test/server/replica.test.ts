@@ -6,7 +6,10 @@ import { checkedStep } from '../../src/server/peers/claims.js'
 import { backlogBytesOf } from '../../src/server/replica.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { Ensemble } from './ensemble.js'
-import { create, setData } from './requests.js'
+import { closeSession, create, createEphemeral, remove, setData } from './requests.js'
+import type { Request } from '../../src/service/request.js'
+import { OPEN, READ_ONLY } from '../../src/service/acl.js'
+import { ENTRY_BYTES, serverLimits } from '../../src/server/limits.js'
 
 const bytesKept = (ensemble: Ensemble, id: number): number =>
   Sequences.toArray(ensemble.server(id).peer.history.entries).reduce(
@@ -79,4 +82,52 @@ describe('the contract of the core', () => {
 it('causes back-pressure for deferred transactions only while it serves', () => {
   const serving = { ...Ensemble.started({ participants: 1 }).server(1), deferredBytes: 700 }
   expect([serving, { ...serving, service: { kind: 'NotServing' } } as const].map(backlogBytesOf)).toEqual([700, 0])
+})
+
+describe('the cost of a transaction', () => {
+  const start = () => {
+    const ensemble = Ensemble.started({ participants: 2 })
+    const client = ensemble.connect(1)
+    for (const path of ['/e', '/f']) client.request(createEphemeral(path))
+    const lastBytes = (): number =>
+      Sequences.last(ensemble.server(2).peer.history.entries)?.transaction.bytes.length ?? 0
+    return { ensemble, client, lastBytes }
+  }
+  const MULTI: Request = { op: 'multi', operations: [create('/a'), remove('/e')] }
+
+  it.each<[string, Request, number, number]>([
+    ['nothing for data', setData('/e', 'x'), 0, 1],
+    ['each ACL entry', { ...create('/a'), acl: [...OPEN, ...READ_ONLY] }, 2, 1],
+    ['each operation of a multi', MULTI, 3, 2],
+    ['each path of a closeSession', closeSession, 2, 1],
+  ])('counts %s in memory, besides the encoding', (_, request, elements, operations) => {
+    const { ensemble, client, lastBytes } = start()
+    // The pending Continue effect never returns, so the transaction stays deferred.
+    for (const id of [1, 2]) ensemble.alter(id, (server) => ({ ...server, applyCredit: 0, isContinuing: true }))
+    client.request(request)
+    const bytes = ENTRY_BYTES + lastBytes() + 150 * elements
+    expect([1, 2].map((id) => backlogBytesOf(ensemble.server(id)))).toEqual([bytes, bytes + 3000 * operations])
+  })
+
+  it.each<[string, Request, number]>([
+    ['a failed write as one change', remove('/none'), 8],
+    ['each change of a multi', MULTI, 16],
+    ['a unit per 256 bytes', setData('/e', 'x'.repeat(2560)), 18],
+    ['the end of a session as four more changes', closeSession, 48],
+  ])('charges %s to the credit', (_, request, cost) => {
+    const { ensemble, client } = start()
+    ensemble.post(2, { kind: 'Continued' })
+    client.request(request)
+    expect(serverLimits.applyCredit - ensemble.server(2).applyCredit).toBe(cost)
+  })
+})
+
+it('halves its committed window only when that exceeds the byte limit', () => {
+  const ensemble = Ensemble.started({ participants: 1, limits: { windowBytes: 6000 } })
+  const client = ensemble.connect(1)
+  const lengths = Array.from({ length: 9 }, () => {
+    client.request(setData('/', 'x'.repeat(1000)))
+    return ensemble.server(1).peer.history.entries.length
+  })
+  expect(lengths).toEqual([2, 3, 4, 5, 6, 2, 3, 4, 2])
 })

@@ -76,3 +76,24 @@ it.each<[string, number, Request]>([
   const config = configOf({ participants: 1, limits: { answersPerStep: 10, watchesPerStep: 40 } }, 1)
   expect(localWeight(config, request)).toBe(weight)
 })
+
+it.each<[string, (count: number, text: string) => ResponseBody]>([
+  ['create', (_, text) => ({ op: 'create', path: text })],
+  ['sync', (_, text) => ({ op: 'sync', path: text })],
+  ['sasl', (count) => ({ op: 'sasl', token: new Uint8Array(count) })],
+  ['getData', (count) => ({ op: 'getData', data: new Uint8Array(count), stat })],
+  [
+    'getACL',
+    (count, id) => ({ op: 'getACL', acl: many({ permissions: 1, id: { scheme: id, id } }).slice(-count), stat }),
+  ],
+  ['whoAmI', (count, user) => ({ op: 'whoAmI', clients: many({ scheme: user, user }).slice(-count) })],
+  ['getChildren', (count, text) => ({ op: 'getChildren', children: many(text).slice(-count) })],
+  ['multi', (_, text) => ({ op: 'multi', results: many({ op: 'create', path: text }) })],
+])('estimates exactly how a reply to %s grows', (_, bodyOf) => {
+  const [short, long] = [bodyOf(1, '/a'), bodyOf(9, path)].map((body) => {
+    const [message, writer] = [{ kind: 'Reply', xid: 1, zxid: ZERO, error: errorCode.OK, body } as const, new Writer()]
+    encodeClientMessage(writer, message)
+    return sizeOf(message) - writer.length
+  })
+  expect(long).toBe(short)
+})

@@ -2,7 +2,11 @@
 import { expect, it } from 'vitest'
 import { step } from '../../src/server/server.js'
 import { Ensemble } from './ensemble.js'
-import { create } from './requests.js'
+import { create, exists, sync } from './requests.js'
+import type { ServerEvent } from '../../src/server/event.js'
+import type { Packet } from '../../src/server/packet.js'
+import type { Request } from '../../src/service/request.js'
+import { zxid } from '../../src/core/zxid.js'
 
 it.each([1, 3])('makes no new value at server %i for an event that changes nothing', (id) => {
   const ensemble = Ensemble.started({ participants: 3, joiners: 1, serving: { ensembleId: 'one' } })
@@ -15,4 +19,40 @@ it.each([1, 3])('makes no new value at server %i for an event that changes nothi
   const copied = Object.entries(server).flatMap(([key, value]) => (value === earlier.get(key) ? [] : [key]))
   // The leader's state belongs to the draft, which every step copies.
   expect({ copied, effects }).toEqual({ copied: id === 3 ? ['leadership'] : [], effects: [] })
+})
+
+it('cites the clauses of a request in the step that handles it, and those of the core and of a part', () => {
+  const ensemble = Ensemble.started({ participants: 2 })
+  const [moved = 0n, own = 0n] = [2, 1].map((id) => ensemble.connect(id).session?.sessionId)
+  const clausesOf = (event: ServerEvent, laterMs = 0) =>
+    step(ensemble.configuration(2), ensemble.server(2), event, { monotonicMs: ensemble.nowMs + laterMs, wallMs: 0 })
+      .clauses
+  const sessionClausesOf = (sessionId: bigint, request: Request = create('/a')) => {
+    const packet: Packet = { type: 'REQUEST', request: { sessionId, cxid: 1, request, ids: [] } }
+    const clauses = clausesOf({ kind: 'Received', from: 1, side: 'learner', packet })
+    expect(clauses).toEqual(expect.arrayContaining(['EDGE-3', 'SM-1', 'BCAST-1']))
+    return clauses.filter((clause) => clause.startsWith('SESS'))
+  }
+  expect([own, moved, 5n, 0n].map((id) => sessionClausesOf(id))).toEqual([[], ['SESS-4'], ['SESS-2'], []])
+  expect(clausesOf({ kind: 'Continued' }, 60_000)).toEqual(['SESS-7'])
+})
+
+it("ignores a leader's packets about sessions if a learner sends them", () => {
+  const ensemble = Ensemble.started({ participants: 2 })
+  const [client, former] = [ensemble.connect(1), ensemble.connect(2).session ?? expect.fail()]
+  ensemble.pause(2)
+  for (const request of [sync, exists('/')]) client.send(request)
+  ensemble.connect(1, { former })
+  const expired = [client.session?.sessionId ?? 0n]
+  const grant = { stamp: 0, quorumAgeMs: 0, roundTripMs: 0, expired, isSecretInUse: false }
+  const packets: readonly Packet[] = [
+    { type: 'SYNC' },
+    { type: 'REVALIDATED', sessionId: former.sessionId, valid: true },
+    { type: 'PING', zxid: zxid(1, 0), touched: undefined, grant },
+  ]
+  const reachClients = (side: 'leader' | 'learner') =>
+    packets.map((packet) =>
+      ensemble.preview(1, [{ kind: 'Received', from: 2, side, packet }]).some((each) => 'connection' in each),
+    )
+  expect([reachClients('leader'), reachClients('learner')]).toEqual([true, false].map((is) => [is, is, is]))
 })

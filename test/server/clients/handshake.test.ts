@@ -5,10 +5,11 @@ import { hasJustLostLease } from '../../../src/server/clients/handshake.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ServerEvent } from '../../../src/server/event.js'
 import type { ReasonCode } from '../../../src/server/reason.js'
-import { initial, type Server } from '../../../src/server/server.js'
+import { initial, type Server, step } from '../../../src/server/server.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import { Ensemble } from '../ensemble.js'
 import { exists, ping } from '../requests.js'
+import type { Packet } from '../../../src/server/packet.js'
 
 describe('a new connection', () => {
   const ensemble = Ensemble.started({ participants: 1, serving: { localSessions: 'Enabled' }, limits: { sessions: 2 } })
@@ -132,4 +133,30 @@ it('reports a session as active in every PING while it waits for its validation 
   ).toMatchObject([report, report])
   ensemble.resume(2)
   expect(client.request(exists('/'))?.error).toBe(0)
+})
+
+it('rejects a new session whose transaction has failed', () => {
+  const ensemble = Ensemble.started({
+    participants: 2,
+    step: (config, server, event, now) => {
+      if (event.kind !== 'Received' || event.packet.type !== 'REQUEST') return step(config, server, event, now)
+      const packet: Packet = { type: 'REQUEST', request: { ...event.packet.request, request: ping } }
+      return step(config, server, { ...event, packet }, now)
+    },
+  })
+  const client = ensemble.connect(1)
+  expect([client.transcript, ensemble.closeReasonOf(client)]).toEqual([['rejected'], 'session_gone'])
+})
+
+it('lists an active session once per PING, and again in the next one', () => {
+  const ensemble = Ensemble.started({ participants: 2 })
+  const { connection, session } = ensemble.connect(1)
+  const [active, asked] = [
+    { kind: 'ClientHeld', connection },
+    { kind: 'LeaderHeld', from: 2 },
+  ] as const
+  const events = [active, active, asked, asked, active, active, asked]
+  const touched = [{ id: session?.sessionId, timeoutMs: 10_000 }]
+  const sent = ensemble.preview(1, events).filter(({ kind }) => kind === 'Send')
+  expect(sent).toMatchObject([touched, [], touched].map((list) => ({ packet: { touched: list } })))
 })
