@@ -83,3 +83,8 @@ describe('authenticate', () => {
     ])
   })
 })
+
+it('takes digest credentials without a colon for the user name, and allows an empty name', () => {
+  const users = ['bob', ':secret'].flatMap((text) => authenticate(settings, '', 'digest', proof(text))?.map(clientInfo))
+  expect(users).toMatchObject([{ user: 'bob' }, { user: '' }])
+})

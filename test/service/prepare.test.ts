@@ -1,6 +1,6 @@
 /** Tests the record, the effects and the validation order of each write request. */
 import { describe, expect, it } from 'vitest'
-import { OPEN, READ_ONLY } from '../../src/service/acl.js'
+import { OPEN, READ_ONLY, SUPER } from '../../src/service/acl.js'
 import {
   digestOf,
   empty,
@@ -11,9 +11,9 @@ import {
   withConfigurationText,
 } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
-import { expansionOf, prepare, prepareRemoval } from '../../src/service/prepare.js'
+import { expansionOf, prepare, prepareHistoryId, prepareRemoval } from '../../src/service/prepare.js'
 import { find, statOf } from '../../src/service/tree.js'
-import { contextAt } from './histories.js'
+import { contextAt, entryOf } from './histories.js'
 import type { Acl } from '../../src/service/acl.js'
 import { withoutSecrets } from '../../src/service/settings.js'
 import type { Database } from '../../src/service/database.js'
@@ -21,6 +21,8 @@ import type { ErrorName } from '../../src/service/error.js'
 import type { WriteContext } from '../../src/service/prepare.js'
 import type { MultiOperation, WriteRequest } from '../../src/service/request.js'
 import type { Tree } from '../../src/service/tree.js'
+import { CONFIGURATION_PATH, ID_PATH } from '../../src/service/path.js'
+import { withRequestedStats } from '../../src/service/apply.js'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -568,4 +570,41 @@ it("estimates the growth of a request from its `auth` entries and the client's a
   const single = create('/a', { acl: [auth, ...OPEN, auth] })
   expect(expansionOf(single, ids)).toBe(2 * entryBytes)
   expect(expansionOf({ op: 'multi', operations: [single, remove('/a'), single] }, ids)).toBe(4 * entryBytes)
+})
+
+describe("the leader's own transactions", () => {
+  const withId = (): Database => prepareHistoryId(empty, contextAt(1, 0n), 'first').applied.database
+
+  it('create the id of the history, and confirm that same id without triggering watches (RECV-16.8)', () => {
+    const { database, changes } = prepareHistoryId(withId(), contextAt(2, 0n), 'second').applied
+    const stat = { version: 1, ephemeralOwner: 0n, czxid: { counter: 1 }, mzxid: { counter: 2 } }
+    expect(find(database.tree, ID_PATH)).toMatchObject({ data: bytes('first'), acl: READ_ONLY, stat })
+    expect([changes, at(database.tree, CONFIGURATION_PATH).cversion]).toEqual([[], 1])
+  })
+
+  it('leave an id that even the superuser can only check', () => {
+    for (const request of [remove(ID_PATH), setData(ID_PATH)])
+      expectError(withId(), request, 'NOAUTH', { ids: [SUPER] })
+    const { record } = prepare(withId(), contextAt(2, 7n), { op: 'multi', operations: [check(ID_PATH)] })
+    expect(record).toMatchObject({ records: [{ type: 'check' }] })
+  })
+})
+
+it('adds a stat only to the successful create2 operations of a multi', () => {
+  const resultOf = (request: WriteRequest) => {
+    const { applied, record } = prepare(empty, contextAt(1, 7n), request)
+    return {
+      ...applied,
+      sent: withRequestedStats(request, entryOf(contextAt(1, 7n), record, undefined), applied.result),
+    }
+  }
+  const withStat = create('/b', { op: 'create2', flags: 1 })
+  const { database, sent } = resultOf({ op: 'multi', operations: [create('/a'), withStat] })
+  const results = [
+    { op: 'create', path: '/a' },
+    { op: 'create2', path: '/b', stat: at(database.tree, '/b') },
+  ]
+  expect(sent).toEqual({ error: errorCode.OK, body: { op: 'multi', results } })
+  const failed = resultOf({ op: 'multi', operations: [withStat, withStat] })
+  for (const each of [resultOf(withStat), failed]) expect(each.sent).toEqual(each.result)
 })

@@ -6,7 +6,9 @@ import { passwordOf } from '../../src/service/session.js'
 import {
   isAcceptedPassword,
   missingKeyIdOf,
+  reportedIdOf,
   sessionKeysOf,
+  showKeyIds,
   withAutomaticSecret,
 } from '../../src/service/session-key.js'
 
@@ -55,4 +57,19 @@ it("rejects altered passwords and another session's password, and blames no miss
   const resized = [new Uint8Array(0), password.subarray(0, 15), Uint8Array.of(...password, 0)]
   for (const wrong of [...flipped, ...resized, new Uint8Array(16), keys[0].passwordOf(ID + 1n)])
     expect([isAcceptedPassword(keys, ID, wrong), missingKeyIdOf(keys, ID, wrong)]).toEqual([false, undefined])
+})
+
+it('shows the ids of its keys, and reports the automatic key as the public one', () => {
+  const listed = sessionKeysOf(secret('one, automatic, public'))
+  expect([showKeyIds(listed), listed.map(reportedIdOf)]).toEqual([
+    '7451,automatic,public',
+    ['7451', 'public', 'public'],
+  ])
+})
+
+it('gives a text a short fingerprint that depends on the secret', () => {
+  const prints = ['one', 'one', 'two'].flatMap((text) =>
+    ['a', 'b'].map((other) => sessionKeysOf(secret(text))[0].fingerprintOf?.(other)),
+  )
+  expect([new Set(prints).size, prints.map((print) => print?.length)]).toEqual([4, prints.map(() => 4)])
 })

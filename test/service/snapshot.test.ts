@@ -13,6 +13,10 @@ import { cover } from '../support/cover.js'
 import { commands, contextAt, rebuildDatabase, run, view } from './histories.js'
 import type { Database } from '../../src/service/database.js'
 import type { SnapshotItem } from '../../src/service/snapshot.js'
+import { pack } from '../../src/service/packed.js'
+import { nodeDigest } from '../../src/service/digest.js'
+import { canonicalAcl } from '../../src/service/access/authorization.js'
+import { value } from '../support/decoded.js'
 
 const restore = (items: Iterable<SnapshotItem>): E.Either<string, Database> =>
   rebuildDatabase(items, empty.lastProcessed)
@@ -149,4 +153,27 @@ it('reports the footprint of the nodes that it has loaded so far', () => {
   const withRoot = loadedBytes()
   databaseFold.add(builder, node('/a'))
   expect(loadedBytes()).toBeGreaterThan(withRoot)
+})
+
+it.each([
+  ['in pre-order', ['', '/p', '/p/a']],
+  ['after a znode of another parent', ['', '/p', '/p/a', '/q']],
+])('loads packed siblings %s with the same result as single znodes', (_, paths) => {
+  const [names, acl, data] = [['bb', 'c'], canonicalAcl(READ_ONLY), Uint8Array.of(1, 2, 3)]
+  const earlier = paths.map((path) => ({ ...node(path), acl }))
+  const stored = names.map((name) => ({
+    packed: pack(data, ZERO_STAT),
+    acl,
+    digest: nodeDigest(`/p/${name}`, data, ZERO_STAT),
+  }))
+  const builder = earlier.reduce((all, item) => databaseFold.add(all, item), databaseFold.start())
+  databaseFold.addLeaves?.(builder, { prefix: '/p/', acl, names, stored })
+  const single = value(restore([...earlier, ...names.map((name) => ({ ...node(`/p/${name}`), acl, data }))]))
+  expect(view(value(databaseFold.finish(builder, empty.lastProcessed)))).toEqual(view(single))
+})
+
+it('lists its sessions and the ACLs in use without a visit of the znodes', () => {
+  const session = { kind: 'session', id: 7n, timeoutMs: 4000 } as const
+  const items = itemsOf(value(restore([session, ...itemsOf(empty)])))
+  expect([...(items.tables?.() ?? [])]).toEqual([session, { kind: 'acl', acl: READ_ONLY }])
 })

@@ -285,6 +285,11 @@ describe('a large watch table', () => {
     expect([0, 10].map((limit) => entriesOf(Watches.sweep(closed, limit)))).toEqual([40, 30])
   })
 
+  it('sweeps one watch of a shared path for one unit of work', () => {
+    const closed = Watches.removeConnection(full, 0)
+    expect([39, 40].map((limit) => Watches.isSwept(Watches.sweep(closed, limit)))).toEqual([false, true])
+  })
+
   it('does not grow while a client adds and removes one watch', () => {
     let table = full
     for (let round = 0; round < 100; round += 1)

@@ -1,7 +1,7 @@
 /** Tests parsing and rendering of Java properties, including line continuations. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { parseProperties, renderProperty } from '../../../src/service/configuration/properties.js'
+import { parseProperties, renderProperties, renderProperty } from '../../../src/service/configuration/properties.js'
 
 const read = (text: string): unknown => {
   const parsed = parseProperties(text, 'x')
@@ -56,4 +56,14 @@ describe('properties', () => {
   it('are rejected with the line number if a Unicode escape is truncated', () => {
     expect(read('a=1\nb=\\u12x')).toMatchObject([{ kind: 'Malformed', line: 2, key: 'b' }])
   })
+})
+
+it('renders a file with one line per entry that has a value', () => {
+  expect(
+    renderProperties([
+      ['a', 0],
+      ['b', undefined],
+      ['c', false],
+    ]),
+  ).toBe('a=0\nc=false\n')
 })

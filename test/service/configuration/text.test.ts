@@ -144,3 +144,15 @@ describe('untrusted configuration text', () => {
     expect(errorOf(text)).toBeDefined()
   })
 })
+
+it.each([
+  ['weight.1=2147483647', true],
+  ['weight.1=2147483648', false],
+  ['weight.1=x', false],
+  ['weight.1=0', false],
+  ['xweight.1=1', false],
+  ['version=1x', false],
+  ['version=x\nversion=1', true],
+])('judges %j for a group of one voter', (lines, isValid) => {
+  expect(errorOf(`server.1=a:1:2\ngroup.1=1\n${lines}`) === undefined).toBe(isValid)
+})

@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs'
 import { isRight, left, right } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
-import { secretOf } from '../../../src/service/sasl/digest-md5.js'
+import { DIGEST_URI, proofOf, REALM, secretOf } from '../../../src/service/sasl/digest-md5.js'
 import { begin, respond } from '../../../src/service/sasl/server.js'
 import type { Authentication, Users } from '../../../src/service/sasl/server.js'
 import { jsonOf } from '../../support/json.js'
 import { secret } from '../../../src/service/secret.js'
+import { renderDirectives } from '../../../src/service/sasl/directives.js'
 
 const exchange = t.type({
   user: t.string,
@@ -79,5 +80,27 @@ describe('the DIGEST-MD5 server', () => {
     expect(respond(users, begin(nonce), bytes(proof))).toMatchObject({ right: { state: challenged } })
     expect(respond(users, { kind: 'Done' }, bytes(proof))).toEqual(left({ kind: 'OutOfTurn' }))
     expect(respond(users, challenged, bytes(''))._tag).toBe('Left')
+  })
+})
+
+describe('a response without the optional directives', () => {
+  const resultOf = (known = secretOf('jürgen', 'secret'), changes = {}, listed = new Map([['jürgen', known]])) => {
+    const response = proofOf('client', known, { nonce, clientNonce: 'c', digestUri: DIGEST_URI })
+    const fixed = { realm: REALM, nonce, nc: '00000001', 'digest-uri': DIGEST_URI, cnonce: 'c', username: 'jürgen' }
+    const given = Object.entries({ ...fixed, response, ...changes }).filter(([, value]) => value !== '')
+    return respond(listed, challenged, renderDirectives(Object.fromEntries(given)))
+  }
+
+  it('has its user name in ISO 8859-1', () => {
+    expect(resultOf()).toMatchObject({ right: { user: 'jürgen' } })
+    expect(resultOf(undefined, { charset: 'utf-8' })).toEqual(left({ kind: 'Unfit', directive: 'username' }))
+  })
+
+  it.each(['realm', 'nonce', 'nc', 'digest-uri', 'cnonce'])('still needs %s', (directive) => {
+    expect(resultOf(undefined, { [directive]: '' })).toEqual(left({ kind: 'Unfit', directive }))
+  })
+
+  it('is denied for an unknown user, even with a proof of the placeholder secret', () => {
+    expect(resultOf(secret('\0'.repeat(16)), {}, new Map())).toEqual(left({ kind: 'Denied' }))
   })
 })
