@@ -4,8 +4,9 @@ import * as Zxids from '../../src/core/zxid.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { ioFailure } from '../../src/storage/file-operations.js'
 import { openStorage } from '../../src/storage/storage.js'
+import { messageWith } from '../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
-import { databaseAt, defaultOptions, entries, errorOf, open, watch } from './support/harness.js'
+import { databaseAt, defaultOptions, entries, errorOf, open, openOn, watch } from './support/harness.js'
 import type { SimulatedDisk } from '../../simulation/host/system/disk.js'
 import { makeDisk } from '../../simulation/host/system/disk.js'
 
@@ -116,6 +117,26 @@ describe('the purge schedule', () => {
     expect(sync.mock.calls[0]).toEqual(['/data/version-2'])
     expect(sync).toHaveBeenCalledBefore(remove)
     expect(files(disk)).toHaveLength(6)
+  })
+
+  test.each([
+    ['EACCES', HOUR_MS],
+    ['ENOSPC', 0],
+  ])('deletes nothing if the lock fails with %s and the interval is %i', async (code, purgeIntervalMs) => {
+    const disk = makeDisk()
+    await run(disk, 4, 0)
+    const lock = () => Promise.reject(ioFailure('listen', '/data', { code, message: '' }))
+    expect(await errorOf(openOn({ ...nodeHost, files: disk, lock }, { purgeIntervalMs }))).toMatchObject({ code })
+    expect(files(disk)).toHaveLength(9)
+  })
+
+  test('logs the names of the deleted files, and nothing if there are none', async () => {
+    const [disk, log] = [makeDisk(), vi.fn()]
+    await run(disk, 4, 0)
+    for (let count = 0; count < 2; count += 1) await open(disk, { purgeIntervalMs: HOUR_MS, log })
+    expect(log.mock.calls.filter(([, , event]) => event !== 'storage.recovered')).toEqual([
+      ['info', messageWith('snapshot.0', 'snapshot.10000000a', 'log.100000001'), 'history.purged'],
+    ])
   })
 
   test.each([0.5, 1, 1000])('purges an idle server every %d hours', async (hours) => {

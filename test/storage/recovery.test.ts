@@ -13,6 +13,7 @@ import type { StorageOptions } from '../../src/storage/storage.js'
 import { BLANK, encodeSuperblock, type Superblock } from '../../src/storage/superblock.js'
 import { reconfigRecordOf } from '../../src/service/reconfigure.js'
 import { encodeTransaction } from '../../src/wire/transaction.js'
+import { logOf } from '../support/log-files.js'
 import { messageWith } from '../support/messages.js'
 import {
   at,
@@ -251,6 +252,10 @@ describe('the table of cases', () => {
     listed: listing(undefined, { ensembleId: `restored-${epoch}-00000000-00000000` }),
   })
   const threeAt = (version: Zxids.Zxid) => record({ configuration: configurationOf(version, [1, 2, 3]) })
+  const earlierCommit = (first: number, second = first): Damage =>
+    put('committedZxid', `000000020000000${first}\n000000020000000${second}\n`)
+  const unknownRecord: Damage = (disk) =>
+    disk.put(at('log.200000004'), logOf([entry(2, 4).transaction.bytes.subarray(0, 30)]))
   const alone = record({ identity: {}, configuration: undefined })
   const boundaries: readonly Row[] = [
     ['empty', 'another id and nothing from a peer', blank(ofOther), named],
@@ -287,6 +292,12 @@ describe('the table of cases', () => {
     ['damaged', 'only an adopted epoch', blank({ acceptedEpoch: 1, currentEpoch: 1 }), {}],
     ['damaged', 'a recorded loss and higher epoch files', [record({ standing: 'Damaged' }), ...idleApache], {}],
     ['empty', 'a wiped sole voter', [wipe], voters(1)],
+    ['newer-format', 'a record with a valid checksum and an unknown layout', [unknownRecord], {}],
+    ['damaged', 'a loss that an earlier release has recorded', [asApache, put('incomplete', '')], {}],
+    ['damaged', 'a commit of an earlier release beyond the log', [asApache, earlierCommit(4)], {}],
+    ['imported', 'a commit of an earlier release at the end of the log', [asApache, earlierCommit(3)], {}],
+    ['imported', 'a torn commit of an earlier release', [asApache, earlierCommit(4, 3)], {}],
+    ['intact', 'files of an earlier release beside a superblock', [put('incomplete', ''), earlierCommit(4)], {}],
   ]
 
   test.each(boundaries)('decides on %s after %s', async (label, _, damages, options) => {

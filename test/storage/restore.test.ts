@@ -7,6 +7,7 @@ import { OPEN } from '../../src/service/acl.js'
 import { applyRecord } from '../../src/service/apply.js'
 import { configurationIn } from '../../src/service/configuration/data.js'
 import { empty, reapableOf, withConfigurationText } from '../../src/service/database.js'
+import { ID_PATH } from '../../src/service/path.js'
 import { findWithUsage } from '../../src/service/quota.js'
 import { keys } from '../../src/service/sorted-map.js'
 import type { TransactionRecord } from '../../src/service/transaction.js'
@@ -22,7 +23,7 @@ const NODE = { data: new Uint8Array(0), acl: OPEN, parentCversion: -1 }
 
 const create = (path: string, ephemeral = false): TransactionRecord => ({ type: 'create', ...NODE, path, ephemeral })
 
-it('ends all sessions, updates quotas, and keeps containers and sequence counters', () => {
+it('ends all sessions, drops the id of the history, updates quotas, and keeps containers and sequence counters', () => {
   const records: readonly (readonly [bigint, TransactionRecord])[] = [
     [1n, { type: 'createSession', timeoutMs: 6000 }],
     [2n, { type: 'createSession', timeoutMs: 6000 }],
@@ -32,6 +33,7 @@ it('ends all sessions, updates quotas, and keeps containers and sequence counter
     [1n, create(STATS)],
     [1n, create('/locks/held', true)],
     [3n, create('/locks/orphan', true)],
+    [1n, create(ID_PATH)],
   ]
   const backup = records.reduce(
     (database, [sessionId, record]) => applyRecord(database, { zxid: SAVED, timeMs: 1, sessionId }, record).database,
@@ -40,6 +42,7 @@ it('ends all sessions, updates quotas, and keeps containers and sequence counter
   const restored = restoredDatabase(backup, RESTORED)
   expect([restored.lastProcessed, restored.sessions.size]).toEqual([RESTORED, 0])
   expect(find(restored.tree, '/locks')).toMatchObject({ children: { size: 0 }, stat: { cversion: 2, pzxid: RESTORED } })
+  expect([backup, restored].map(({ tree }) => find(tree, ID_PATH) !== undefined)).toEqual([true, false])
   expect(keys(reapableOf(restored))).toEqual(['/locks'])
   const usage = [backup, restored].map(({ tree }) => Buffer.from(findWithUsage(tree, STATS)?.data ?? []).toString())
   expect(usage).toEqual(['count=3,bytes=0', 'count=1,bytes=0'])

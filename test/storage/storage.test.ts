@@ -249,6 +249,16 @@ describe('truncation', () => {
     expect((await open()).names()).toEqual(['1:1', '1:2', '1:3', '1:4'])
   })
 
+  test('fails if the only snapshot is fuzzy and may contain later transactions', async () => {
+    const each = await open()
+    await each.append(entries(1, 1, 4))
+    const fuzzy = encodeSnapshotFile(itemsOf(Databases.empty), { zxid: Zxids.zxid(1, 3), digest: 7n }, undefined)
+    fs.writeFileSync(path.join(version2(), 'snapshot.0'), Buffer.concat([...fuzzy]))
+    await each.persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 3) })
+    const truncated = each.persist({ kind: 'Truncate', zxid: Zxids.zxid(1, 2) })
+    expect(await errorOf(truncated)).toMatchObject({ kind: 'CannotTruncate' })
+  })
+
   test('can remove every record after the snapshot', async () => {
     const first = await open()
     await first.append(entries(1, 1, 4))
@@ -365,6 +375,14 @@ describe('openStorage', () => {
     await close(await open({ dataLogDir: logs }))
     fs.writeFileSync(path.join(logs, 'version-2', 'snapshot.7'), '')
     expect((await refusal({ dataLogDir: logs }))?.kind).toBe('MisplacedFile')
+  })
+
+  test('rejects a log among the snapshots if the logs have their own directory', async () => {
+    const first = await open()
+    await first.append(entries(1, 1, 1))
+    await close(first)
+    const error = await refusal({ dataLogDir: path.join(root, 'logs') })
+    expect(error).toEqual({ kind: 'MisplacedFile', path: path.join(version2(), 'log.100000001') })
   })
 
   test('rejects a directory that cannot be created', async () => {

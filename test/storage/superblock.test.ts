@@ -5,17 +5,20 @@ import type { Entry } from '../../src/core/message.js'
 import { type Zxid, ZERO, zxid as z } from '../../src/core/zxid.js'
 import { renderConfigurationText } from '../../src/service/configuration/text.js'
 import { digestOf, empty } from '../../src/service/database.js'
+import { secret } from '../../src/service/secret.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { hostLimits } from '../support/limits.js'
 import { deliverCommitted } from '../../src/storage/recovery.js'
 import type { Storage } from '../../src/storage/storage.js'
 import { BLANK, encodeSuperblock, parseSuperblock, type Superblock } from '../../src/storage/superblock.js'
 import {
+  at,
   configurationOf,
   databaseAt,
   entries,
   entry,
   errorOf,
+  listing,
   open,
   type Opened,
   withChecksum,
@@ -84,6 +87,16 @@ describe('the unnumbered format', () => {
     expect(found).toEqual({ state: 'valid', content, isMigrated: true })
     expect(parseSuperblock(encodeSuperblock(found.content))).toEqual({ state: 'valid', content, isMigrated: false })
   })
+
+  test('is rewritten at the first start, with the id of the member that opens restored data', async () => {
+    const disk = makeDisk()
+    await open(disk)
+    const restored = { ...UNNUMBERED, server: undefined, configuration: undefined, currentEpoch: 1, committed: ZERO }
+    disk.put(at('superblock'), withChecksum(JSON.stringify({ ...restored, digest: undefined })))
+    expect((await open(disk, { listed: listing() })).recovered.label).toBe('intact')
+    const stored = parseSuperblock(disk.read(at('superblock')))
+    expect(stored).toMatchObject({ isMigrated: false, content: { identity: { server: 1 } } })
+  })
 })
 
 test.each<[string, object | string]>([
@@ -122,6 +135,15 @@ test.each<[string, (storage: Storage) => void, Partial<Superblock>]>([
   record(storage)
   await storage.close()
   expect((await restart(disk)).superblock).toMatchObject(expected)
+})
+
+test('records the session secret', async () => {
+  const disk = makeDisk()
+  const { storage } = await open(disk)
+  storage.recordSecret({ value: secret('drawn'), isInUse: true })
+  await storage.close()
+  const { sessionSecret } = (await restart(disk)).superblock
+  expect([sessionSecret?.value.reveal(), sessionSecret?.isInUse]).toEqual(['drawn', true])
 })
 
 describe('the committed zxid', () => {
@@ -177,6 +199,14 @@ describe('a history that a snapshot replaces', () => {
     await opened.persist({ kind: 'CurrentEpoch', epoch: 3 })
     expect(await filesIn(disk, /-.*log/)).toEqual(kept)
     expect((await restart(disk)).durable.loss).toBeUndefined()
+  })
+
+  test('is kept under a new number each time', async () => {
+    const disk = makeDisk()
+    const opened = await openWithHistory(disk)
+    for (const name of ['damaged-12.log.1', 'not-damaged-20.log.1']) disk.put(at(name), new Uint8Array())
+    await install(opened, z(1, 2))
+    expect(await filesIn(disk, /-.*snapshot/)).toEqual(['damaged-13.snapshot.0'])
   })
 
   test('is deleted by the next such replacement, or by a purge', async () => {

@@ -11,11 +11,18 @@ import { withFile, writeSynced } from '../../../src/storage/file-operations.js'
 import {
   attempt,
   copyAccess,
+  link,
   nodeFileSystem,
+  openForReading,
   privateFileSystem,
+  removeDirectory,
+  renameToNew,
+  spaceOf,
   transfer,
+  typeOf,
 } from '../../../src/storage/node/file-system.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
+import { failFileCall } from '../../support/fail-file-call.js'
 import { errorOf } from '../support/harness.js'
 
 afterEach(() => {
@@ -66,6 +73,10 @@ it.each<[string, string, (file: string) => Promise<unknown>]>([
   ['rename', 'ENOTDIR', (file) => nodeFileSystem.rename(file, join(file, 'below'))],
   ['remove', 'ERR_FS_EISDIR', (file) => nodeFileSystem.remove(join(file, '..'))],
   ['stat', 'ENAMETOOLONG', (file) => nodeFileSystem.status(file.padEnd(5000, 'x'))],
+  ['stat', 'ENAMETOOLONG', (file) => typeOf(file.padEnd(5000, 'x'))],
+  ['open', 'EINVAL', (file) => openForReading(join(file, '..'))],
+  ['copy', 'EEXIST', (file) => link(makeFile(), file)],
+  ['rename', 'EEXIST', (file) => renameToNew(makeFile(), file)],
 ])('reports that %s fails with %s (%#)', async (operation, code, call) => {
   expect(await errorOf(call(makeFile()))).toMatchObject({ kind: 'Io', operation, code })
 })
@@ -77,6 +88,31 @@ it('identifies a file across a rename, and reports a missing one as undefined', 
   await nodeFileSystem.rename(file, other)
   const found = await Promise.all([other, file, join(other, 'below')].map(nodeFileSystem.status))
   expect(found).toEqual([status, undefined, undefined])
+})
+
+it.each([true, false])('gives a file further and new names, if hard links exist: %s', async (hasLinks) => {
+  const file = makeFile()
+  if (!hasLinks) failFileCall('link', 'EPERM')
+  await link(file, `${file}.2`)
+  await renameToNew(`${file}.2`, `${file}.3`)
+  expect(fs.readdirSync(join(file, '..'))).toEqual(['file', 'file.3'])
+  expect([fs.readFileSync(`${file}.3`), fs.statSync(file).nlink]).toEqual([BYTES, hasLinks ? 2 : 1])
+})
+
+it('tells the type of an entry and deletes a directory, both without following a link', async () => {
+  const [file, directory] = [makeFile(), temporaryDirectory()]
+  fs.symlinkSync(join(file, '..'), join(directory, 'link'))
+  const types = () => Promise.all([file, directory, join(directory, 'link')].map(typeOf))
+  expect(await types()).toEqual(['file', 'directory', 'other'])
+  for (let count = 0; count < 2; count += 1) await removeDirectory(directory)
+  expect(await types()).toEqual(['file', undefined, undefined])
+})
+
+it("reports the space in bytes, without root's reserve", async () => {
+  const blocks = { bsize: 512, blocks: 10, bfree: 4, bavail: 3 }
+  vi.spyOn(fs.promises, 'statfs').mockResolvedValue(Object.assign(fs.statfsSync(import.meta.dirname), blocks))
+  syncBuiltinESMExports()
+  expect(await spaceOf(import.meta.dirname)).toEqual({ totalBytes: 5120, freeBytes: 1536 })
 })
 
 it.each([

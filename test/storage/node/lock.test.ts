@@ -1,5 +1,6 @@
 /** Tests the lock within one process: its loss, its release, unusual paths, and file systems that cannot hold one. */
-import { mkdirSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import fs, { mkdirSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { Server, Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
@@ -10,7 +11,10 @@ import { temporaryDirectory } from '../../support/ensemble.js'
 import { failFileCall } from '../../support/fail-file-call.js'
 import { errorOf } from '../support/harness.js'
 
-afterEach(() => void vi.restoreAllMocks())
+afterEach(() => {
+  vi.restoreAllMocks()
+  syncBuiltinESMExports()
+})
 
 const failNextBind = (code: string): void =>
   void vi.spyOn(Server.prototype, 'listen').mockImplementationOnce(() => {
@@ -111,6 +115,18 @@ it.each([
     expect([readdirSync(directory), held.isSocket(), released.isFile(), released.size]).toEqual([[file], true, true, 0])
     expect([held.mode & 0o777, released.mode & 0o777]).toEqual([0o600, 0o600])
   }
+})
+
+it('reaches a long path through a temporary link if /proc is missing, and deletes that link', async () => {
+  const directory = join(temporaryDirectory(), 'x'.repeat(120))
+  mkdirSync(directory)
+  vi.spyOn(fs, 'existsSync').mockReturnValue(false)
+  const symlink = vi.spyOn(fs.promises, 'symlink')
+  syncBuiltinESMExports()
+  onTestFinished((await acquireLock(directory)).release)
+  expect(await errorOf(acquireLock(directory))).toMatchObject({ kind: 'Locked' })
+  const links = symlink.mock.calls.map(([, link]) => statSync(link, { throwIfNoEntry: false }))
+  expect(links).toEqual([undefined, undefined])
 })
 
 it('locks no directory if one of them is taken', async () => {
