@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { ZERO } from '../../src/core/zxid.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
+import type { Host } from '../../src/host/host.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { type RunningServer, startServer } from '../../src/shell/running-server.js'
 import { Mailbox } from '../transport/support.js'
@@ -51,12 +52,15 @@ export const configurationIn = (directory: string): StartConfiguration => ({
 })
 
 /** Starts a server and waits until it is the leader. */
-export const startTestServer = async (changes: Partial<StartConfiguration> = {}): Promise<TestServer> => {
+export const startTestServer = async (
+  changes: Partial<StartConfiguration> = {},
+  host: Partial<Host> = {},
+): Promise<TestServer> => {
   const directory = await mkdtemp(join(tmpdir(), 'zab-runtime-'))
   const warnings = new Mailbox<string>()
   const serving = new Mailbox<string>()
   const started = await startServer(
-    { ...nodeHost, limits: hostLimits },
+    { ...nodeHost, limits: hostLimits, ...host },
     { ...configurationIn(directory), ...changes },
     {
       info: (text, event) => {
