@@ -1,20 +1,20 @@
 /** Tests that a server starts with peer ports that other hosts can use without a certificate only if zoo.cfg allows it. */
 import { readdirSync } from 'node:fs'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { PLAINTEXT_VARIABLE } from '../../src/configuration/keys.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import { resolveSettings, type StartConfiguration } from '../../src/configuration/start-configuration.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import type { Host } from '../../src/host/host.js'
 import { type Log, silentLog } from '../../src/host/runtime/log.js'
-import { predictOpenPorts } from '../../src/shell/listen-addresses.js'
+import { describeLoopback, predictOpenPorts, warnAboutNextStart } from '../../src/shell/listen-addresses.js'
 import { bindPorts } from '../../src/shell/listeners.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { startServer } from '../../src/shell/running-server.js'
 import { value } from '../support/decoded.js'
 import { temporaryDirectory } from '../support/ensemble.js'
-import { eventLine, tagged } from '../support/messages.js'
+import { eventLine, messageWith, tagged } from '../support/messages.js'
 
 const NAMES: Readonly<Record<string, readonly string[]>> = {
   localhost: ['::1', '127.0.0.1'],
@@ -111,6 +111,25 @@ it.each(['no', 'metrics'])('allows no more with plaintextBeyondLoopback=%s than 
 
 it('predicts a refusal if its own name does not resolve', async () => {
   expect(await predictOpenPorts(recordingHost().host, configurationOf('unknown remote'))).toBeDefined()
+})
+
+it.each([
+  ['debian alias', 'debian alias remote', 1],
+  ['debian alias', 'debian alias alias', 0],
+  ['debian alias', 'debian remote', 0],
+])('warns about its next start only if "%s" gains a remote member: "%s"', async (listed, committed, warnings) => {
+  const warn = vi.fn()
+  await warnAboutNextStart(recordingHost().host, configurationOf(listed), configurationOf(committed).ensemble, { warn })
+  expect(warn.mock.calls).toEqual(Array(warnings).fill([expect.any(String), 'port.loopback']))
+})
+
+it.each([
+  ['debian alias remote', ['127.0.1.1'], messageWith(3, 'debian', '127.0.1.1', 'plaintextBeyondLoopback=yes')],
+  ['debian remote', ['127.0.1.1', '10.0.0.1'], undefined],
+  ['one alias', ['127.0.1.1'], undefined],
+])('names a member of "%s" that cannot reach an election port on %j', (members, hosts, expected) => {
+  const [election, names] = [{ hosts, port: 0, close: vi.fn() }, { ipsOf: (name: string) => NAMES[name] ?? [] }]
+  expect(describeLoopback(configurationOf(members), election, names)).toEqual(expected)
 })
 
 it('refuses before it touches its directory, releases its ports, and names the address and both remedies', async () => {

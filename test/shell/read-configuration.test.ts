@@ -83,6 +83,12 @@ describe('data directories', () => {
   })
 })
 
+it('reports a missing zoo.cfg or dynamic file, and a zoo.cfg that does not parse', async () => {
+  expect(errorsIn(await readStartConfiguration(nodeHost, join(folder, 'none')))).toHaveLength(1)
+  expect(await problemsOf(`dynamicConfigFile=${folder}/none`)).toEqual([problem('Unreadable F/none:0 ')])
+  expect(await problemsOf(`dataDir=${folder}`, 'tickTime=x')).toEqual([problem('Invalid F/zoo.cfg:2 tickTime')])
+})
+
 describe('files written on Windows', () => {
   it.each(['utf8', 'utf16le'] as const)('can be read if encoded as %s with a byte order mark', async (encoding) => {
     const write = (name: string, text: string): void =>

@@ -88,6 +88,15 @@ it('rotates a full file and keeps a bounded number of files', () => {
   expect(existsSync(`${file}.${AUDIT_FILES}`)).toBe(false)
 })
 
+it('rotates while it runs, once the file has reached its limit', async () => {
+  const audit = openAuditFile(file, LOG, 1000)
+  for (const length of [1, 1000, 1, 1]) {
+    audit.write([entry({ path: '/'.repeat(length) })])
+    await setImmediate()
+  }
+  expect([linesOf(`${file}.1`).length, linesOf(file).length, existsSync(`${file}.2`)]).toEqual([3, 2, false])
+})
+
 it('logs an error if the file cannot be written, and writes again once it can', async () => {
   errors.splice(0)
   const file = join(directory, 'none', 'audit.log')

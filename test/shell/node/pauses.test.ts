@@ -1,9 +1,10 @@
 // Tests that a blocked event loop and garbage collections are recorded.
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import type { Distribution } from '../../../src/admin/meter.js'
 import { limits } from '../../../src/configuration/limits.js'
 import { measurePauses } from '../../../src/shell/node/pauses.js'
 import { untilTrue } from '../../support/wait.js'
+import { useFakeClock } from '../../transport/fake-socket.js'
 
 const HELD_MS = 60
 
@@ -20,4 +21,12 @@ it('measures event loop delay and garbage collection time', async () => {
   await untilTrue('a collection is counted', () => countFrom(collections, 0) > 0)
   stop()
   expect(loopDelays.sum).toBeGreaterThan(50)
+})
+
+it('records no delay while its timer is on time, and nothing after its stop', () => {
+  useFakeClock()
+  const { loopDelays, stop } = measurePauses()
+  for (let count = 0; count < 3; count += 1) vi.advanceTimersToNextTimer()
+  stop()
+  expect([countFrom(loopDelays, 0), loopDelays.sum, vi.getTimerCount()]).toEqual([3, 0, 0])
 })

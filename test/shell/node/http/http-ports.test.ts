@@ -4,14 +4,17 @@ import type { RequestOptions } from 'node:https'
 import { request } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { TLSSocket } from 'node:tls'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ALL_COMMANDS } from '../../../../src/admin/commands.js'
+import { SAMPLE_INTERVAL_MS } from '../../../../src/admin/recent-rates.js'
 import type { AdminServerSettings } from '../../../../src/configuration/settings.js'
 import type { StartConfiguration } from '../../../../src/configuration/start-configuration.js'
+import { nodeHost } from '../../../../src/shell/node/host.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
 import { connect } from '../../../support/client.js'
 import { get } from '../../../support/http.js'
 import { settingsFor, withKeys } from '../../../transport/node/tls/support.js'
+import { closed, open } from '../../../transport/support.js'
 import type { TestServer } from '../../support.js'
 import { startTestServer } from '../../support.js'
 import { secret } from '../../../../src/service/secret.js'
@@ -61,6 +64,32 @@ it('serves the status page, admin commands, health probes and metrics', async ()
   expect(JSON.parse((await get(admin, '/zk/lead')).text)).toMatchObject({ is_leader: true, leader_id: 1 })
   expect((await get(metrics, '/metrics')).text).toMatch(/^zab_ready\{check="quorum"\} 1$/m)
   expect((await get(metrics, '/')).status).toBe(404)
+})
+
+it('reports the resources of its process in base units, and closes both ports at its stop', async () => {
+  const server = await start(0, 0)
+  const { admin = 0, metrics = 0 } = server.ports
+  const cpuUsage = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 2_000_000, system: 500_000 })
+  onTestFinished(() => cpuUsage.mockRestore())
+  expect((await get(metrics, '/metrics')).text).toMatch(/^process_cpu_seconds_total 2\.5$/m)
+  expect(nodeHost.extras?.cpuMs()).toBe(2500)
+  const ends = [closed(await open(admin)), closed(await open(metrics))]
+  await server.stop()
+  expect(await Promise.all(ends)).toEqual(['', ''])
+})
+
+it('shows the request rate of the last interval on the status page', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const server = await start(0, 0, undefined, { standalone: true })
+  const rates = async () => /<section class="rates">.*/s.exec((await get(server.ports.admin ?? 0, '/')).text)?.[0]
+  const client = await connect(`127.0.0.1:${server.ports.client}`)
+  await Promise.all(Array.from({ length: 184 }, () => client.get('/')))
+  vi.advanceTimersByTime(SAMPLE_INTERVAL_MS)
+  expect(await rates()).toMatch(/>37\b/)
+  await client.close()
+  await server.stop()
+  expect(vi.getTimerCount()).toBe(0)
 })
 
 it('shows a path or a session to the superuser only', { tags: 'gate' }, async () => {
