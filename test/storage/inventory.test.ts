@@ -20,7 +20,7 @@ import {
 
 const [OLD_LOG, LOG, SNAPSHOT] = [at('log.100000001'), at('log.100000003'), at('snapshot.100000002')]
 
-/** Logs 1:1 to 1:4, with a snapshot at 1:2. `check` commits 1:3, and returns the errors that this logs. */
+/** Logs 1:1 to 1:4, with snapshots at 1:1 and 1:2. `check` commits 1:3, and returns the errors that this logs. */
 const start = async (disk: FileSystem, { isRestarted = false, lock = NO_LOCK } = {}) => {
   const lines: LoggedLine[] = []
   const options = { log: (...line: LoggedLine) => void lines.push(line) }
@@ -28,7 +28,7 @@ const start = async (disk: FileSystem, { isRestarted = false, lock = NO_LOCK } =
   await first.persist({ kind: 'AcceptedEpoch', epoch: 1 })
   await first.persist({ kind: 'CurrentEpoch', epoch: 1 })
   await first.append(entries(1, 1, 2))
-  await saveSnapshot(first, zxid(1, 2))
+  for (const counter of [1, 2]) await saveSnapshot(first, zxid(1, counter))
   await first.append(entries(1, 3, 4))
   if (isRestarted) await first.storage.close()
   const opened = isRestarted ? await open(disk, options) : first
