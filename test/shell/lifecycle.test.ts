@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import type { HostPatch } from '../../simulation/host/ensemble/server.js'
 import { makeDisk } from '../../simulation/host/system/disk.js'
 import { exitCode } from '../../src/configuration/limits.js'
 import type { StartConfiguration } from '../../src/configuration/start-configuration.js'
@@ -11,7 +12,7 @@ import type { Driver, Host } from '../../src/host/host.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ServerEvent } from '../../src/server/event.js'
 import { nodeHost } from '../../src/shell/node/host.js'
-import { simulate } from '../simulation/host/scenario.js'
+import { alarmsIn, nodesOf, simulate } from '../simulation/host/scenario.js'
 import { NO_LOCK } from '../storage/support/harness.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { endTurns, useFakeClock } from '../transport/fake-socket.js'
@@ -106,3 +107,26 @@ it('logs its role, and as a leader hands over sooner than an election would end'
     expect(zab.loop.nowMs - stoppedAtMs).toBeLessThan(defaultTiming.finalizeWaitMs)
   }),
 )
+
+it('catches up from the log of its leader, and restarts for a repair after a suspicion', { tags: 'gate' }, () => {
+  const drivers: Driver[] = []
+  const patch: HostPatch = (host) => ({
+    ...host,
+    wrapDriver: (driver) => {
+      drivers.push(driver)
+      return host.wrapDriver?.(driver) ?? driver
+    },
+  })
+  return simulate({ patch, settings: 'commitLogCount=1 snapshotSizeFactor=1' }, async (zab) => {
+    await zab.serve(1, 2, 3)
+    await zab.write(3, ['a'])
+    await zab.stop(1)
+    await zab.write(3, ['b', 'c'])
+    await zab.serve(1)
+    expect([zab.find(1, 'history.replaced'), alarmsIn(zab.log)]).toEqual([[], []])
+    zab.loop.schedule(zab.server(1).machine.process ?? expect.unreachable(), 0, () => drivers.at(-1)?.perform(SUSPECT))
+    await zab.logs(1, 'storage.set-aside')
+    expect(await zab.read(1, 3)).toEqual(nodesOf(['a', 'b', 'c']))
+    await zab.stop(1)
+  })
+})

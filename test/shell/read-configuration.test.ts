@@ -118,6 +118,11 @@ describe('SASL user files', () => {
     },
   )
 
+  it.each(['java.security.auth.login.config', 'saslUsersFile'])('enable SASL without a provider: %s', async (key) => {
+    const problems = await problemsOf(`dataDir=${folder}`, `${key}=/dev/null`, ...CLIENTS)
+    expect(problems).toEqual([problem(`Warning F/zoo.cfg:0 ${key}`)])
+  })
+
   it('are merged, and missing files are reported', async () => {
     writeFileSync(join(folder, 'jaas'), 'Here { Login required user_bob="1" user_ann="2"; };')
     writeFileSync(join(folder, 'lines'), 'bob:3')

@@ -6,7 +6,7 @@ import type { Configuration, ServerId } from '../../src/core/configuration.js'
 import { ZERO, zxid } from '../../src/core/zxid.js'
 import { warnAboutAddresses, warnAboutClientAddresses } from '../../src/shell/membership.js'
 import { exchange } from '../transport/support.js'
-import { configurationIn, startTestServer, type TestServer } from './support.js'
+import { configurationIn, startTestServer, type TestServer, withObserver } from './support.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { eventLine } from '../support/messages.js'
 import { configurationFrom } from '../../src/service/configuration/text.js'
@@ -94,4 +94,11 @@ it.each([0, 1, 2])('warns only if some members lack a client address (%i of 2 ha
   const members = listed(1, 2).members.map((member) => (member.id <= count ? { ...member, clientAddress } : member))
   warnAboutClientAddresses({ ...listed(1, 2), members }, { warn })
   expect(warn).toHaveBeenCalledTimes(count === 1 ? 1 : 0)
+})
+
+it('warns about a missing client address in zoo.cfg once it serves', async () => {
+  const clientAddress = { host: '127.0.0.1', port: 2181 }
+  const members = withObserver.members.map((member) => (member.id === 9 ? { ...member, clientAddress } : member))
+  server = await startTestServer({ ensemble: { ...withObserver, members } })
+  expect(server.warnings.waiting).toEqual([expect.stringMatching(eventLine('configuration.address', 'server.1'))])
 })
