@@ -47,11 +47,13 @@ it.each<[string, ServerEffect, 'rename' | undefined, number, readonly string[]]>
   ['a suspicion', SUSPECT, undefined, exitCode.storage, [...RESTARTING, 'storage.damaged', 'storage.refused']],
   ['an unrecorded suspicion', SUSPECT, 'rename', exitCode.storage, [...RESTARTING, 'storage.failed', 'storage.failed']],
 ])('takes no further step after %s, and exits if it has no peer', async (_, effect, failing, code, alarms) => {
+  useFakeClock()
   const server = await start()
   if (failing !== undefined) server.disk.refuse(failing, 'superblock', 'EIO')
+  server.events.length = 0
   server.perform(effect)
   expect([await server.ended, server.alarms()]).toEqual([code, alarms])
-  expect(server.events).not.toContainEqual({ kind: 'RecordDue', occasion: 'ServiceEnd' })
+  expect(server.events).toEqual([])
 })
 
 it('does not restart after a suspicion if it is stopped meanwhile', async () => {

@@ -37,7 +37,7 @@ const run = ({ hasTerminal = false, variables = {}, directory = temporaryDirecto
   vi.spyOn(tty, 'isatty').mockImplementation((descriptor) => hasTerminal && descriptor === 1)
   vi.spyOn(v8, 'setFlagsFromString').mockReturnValue()
   vi.spyOn(fs, 'writeSync').mockImplementation((_, line) => {
-    events.put(String(JSON.parse(String(line)).event))
+    events.put(String(JSON.parse(Buffer.from(line).toString()).event))
     return line.length
   })
   syncBuiltinESMExports()

@@ -21,7 +21,7 @@ it('ends a partly written line before the next one', () => {
   for (const count of [0, 1, 0, 4, 3]) write.mockReturnValueOnce(count)
   syncBuiltinESMExports()
   const results = ['aa\n', 'bb\n', 'cc\n', 'dd\n', 'ee\n'].map(lineWriter(-1))
-  const written = write.mock.calls.map(([, bytes]) => String(bytes))
+  const written = write.mock.calls.map(([, bytes]) => Buffer.from(bytes).toString())
   write.mockRestore()
   syncBuiltinESMExports()
   expect(written).toEqual(['aa\n', 'bb\n', '\ncc\n', '\ndd\n', 'ee\n'])
