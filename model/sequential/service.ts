@@ -78,7 +78,7 @@ export const createService = ({
       if (tree.log.length > mark) changeCount += 1
       return result
     },
-    paths: () => [...tree.all.keys()].sort(),
+    paths: () => tree.paths().toSorted(),
     mark: () => tree.log.length,
     undo: (mark) => undo(tree.log, mark),
     key: () => `${tree.digest()} ${[...sessions].map(numberOf).sort().join()}`,

@@ -22,7 +22,7 @@ export interface Usage {
 
 /** The nodes by path, with indexes and totals by parent and by owning session. */
 export interface Tree {
-  readonly all: ReadonlyMap<string, Node>
+  readonly paths: () => readonly string[]
   readonly get: (path: string) => Node | undefined
   /** Stores a node, or deletes it if `node` is undefined. */
   readonly set: (path: string, node: Node | undefined) => void
@@ -74,85 +74,93 @@ const NONE: ReadonlySet<string> = new Set()
 
 const NO_USAGE: Usage = { count: 0, bytes: 0 }
 
+/** What the tree stores for one path. The sums let an operation avoid a visit to the whole subtree. */
+interface Slot {
+  readonly path: string
+  /** Only the root has no parent. */
+  readonly parent: Slot | undefined
+  /** The slot stays after its node is deleted. */
+  node: Node | undefined
+  children: Set<string> | undefined
+  usage: Usage
+}
+
+/** The ephemeral nodes of one session, and the sum of their `pathBytes`. */
+interface Owned {
+  readonly paths: Set<string>
+  bytes: number
+}
+
 /** Creates a tree that contains only the root and the `/zookeeper` subtree. */
 export const makeTree = (): Tree => {
   const log: UndoLog = []
-  const all = new Map<string, Node>()
-  const children = new Map<string, Set<string>>()
-  const owned = new Map<SessionId, Set<string>>()
-  const totals: Totals = { usage: new Map(), ownedBytes: new Map() }
-  const changed = new Set<string>()
-  /** Stores or deletes a node and updates the indexes and totals, without logging an undo function. */
-  const change = (path: string, node: Node | undefined): void => {
-    changed.add(path)
-    const before = all.get(path)
-    updateTotals(totals, path, before, node)
-    if (before !== undefined && before.ephemeralOwner !== NO_OWNER) owned.get(before.ephemeralOwner)?.delete(path)
-    if (node !== undefined && node.ephemeralOwner !== NO_OWNER) setAt(owned, node.ephemeralOwner).add(path)
-    if (node === undefined) {
-      all.delete(path)
-      children.get(parentOf(path))?.delete(nameOf(path))
-    } else {
-      all.set(path, node)
-      if (path !== '/') setAt(children, parentOf(path)).add(nameOf(path))
-    }
+  const slots = new Map<string, Slot>()
+  const owned = new Map<SessionId, Owned>()
+  const changed = new Set<Slot>()
+  const addSlot = (path: string): Slot => {
+    const parent = path === '/' ? undefined : slotAt(parentOf(path))
+    const slot = { path, parent, node: undefined, children: undefined, usage: NO_USAGE }
+    slots.set(path, slot)
+    return slot
   }
-  for (const path of SYSTEM_PATHS) change(path, path === '/zookeeper/config' ? { ...BLANK, acl: READ_ONLY } : BLANK)
+  const slotAt = (path: string): Slot => slots.get(path) ?? addSlot(path)
+  /** Stores or deletes a node and updates the indexes and sums, without logging an undo function. */
+  const change = (slot: Slot, node: Node | undefined): void => {
+    changed.add(slot)
+    updateOwners(owned, slot, node)
+    updateAncestors(slot, node)
+    slot.node = node
+  }
+  for (const path of SYSTEM_PATHS)
+    change(slotAt(path), path === '/zookeeper/config' ? { ...BLANK, acl: READ_ONLY } : BLANK)
   return {
-    all,
-    get: (path) => all.get(path),
+    paths: () => [...slots.values()].flatMap(({ node, path }) => (node === undefined ? [] : path)),
+    get: (path) => slots.get(path)?.node,
     set: (path, node) => {
-      const before = all.get(path)
-      log.push(() => {
-        change(path, before)
-      })
-      change(path, node)
+      const slot = slotAt(path)
+      const before = slot.node
+      log.push(() => change(slot, before))
+      change(slot, node)
     },
-    childrenOf: (path) => children.get(path) ?? NONE,
-    usageOf: (path) => totals.usage.get(path) ?? NO_USAGE,
-    ownedBy: (session) => [...(owned.get(session) ?? [])],
-    ownedBytes: (session) => totals.ownedBytes.get(session) ?? 0,
-    digest: makeDigest(all, changed),
+    childrenOf: (path) => slots.get(path)?.children ?? NONE,
+    usageOf: (path) => slots.get(path)?.usage ?? NO_USAGE,
+    ownedBy: (session) => [...(owned.get(session)?.paths ?? [])],
+    ownedBytes: (session) => owned.get(session)?.bytes ?? 0,
+    digest: makeDigest(changed),
     log,
   }
 }
 
-/** Running sums, so that no operation has to visit a whole subtree or all nodes of a session. */
-interface Totals {
-  readonly usage: Map<string, Usage>
-  readonly ownedBytes: Map<SessionId, number>
+/** Takes the slot's path from the owner of its present node, and gives it to the owner of `after`. */
+const updateOwners = (owned: Map<SessionId, Owned>, { node: before, path }: Slot, after: Node | undefined): void => {
+  const former = before && owned.get(before.ephemeralOwner)
+  if (former?.paths.delete(path) === true) former.bytes -= pathBytes(path)
+  if (after === undefined || after.ephemeralOwner === NO_OWNER) return
+  const { paths, bytes } = owned.get(after.ephemeralOwner) ?? { paths: new Set(), bytes: 0 }
+  owned.set(after.ephemeralOwner, { paths: paths.add(path), bytes: bytes + pathBytes(path) })
 }
 
-/** Subtracts the node `before` from the totals of its owner, its path and its ancestors, and adds the node `after`. */
-const updateTotals = (totals: Totals, path: string, before: Node | undefined, after: Node | undefined): void => {
-  if (before !== undefined && before.ephemeralOwner !== NO_OWNER)
-    addTo(totals.ownedBytes, before.ephemeralOwner, -pathBytes(path))
-  if (after !== undefined && after.ephemeralOwner !== NO_OWNER)
-    addTo(totals.ownedBytes, after.ephemeralOwner, pathBytes(path))
+/** Updates the parent's children, and the usage of the slot and its ancestors, for a change to the node `after`. */
+const updateAncestors = (slot: Slot, after: Node | undefined): void => {
+  const { node: before, parent, path } = slot
   const addedNodes = Number(after !== undefined) - Number(before !== undefined)
   const addedBytes = lengthOf(after?.data) - lengthOf(before?.data)
+  if (parent !== undefined && addedNodes > 0) (parent.children ??= new Set()).add(nameOf(path))
+  if (addedNodes < 0) parent?.children?.delete(nameOf(path))
   if (addedNodes === 0 && addedBytes === 0) return
-  for (let at = path; ; at = parentOf(at)) {
-    const { count, bytes } = totals.usage.get(at) ?? NO_USAGE
-    totals.usage.set(at, { count: count + addedNodes, bytes: bytes + addedBytes })
-    if (at === '/') return
-  }
-}
-
-const addTo = <K>(sums: Map<K, number>, key: K, amount: number): void => {
-  if (amount !== 0) sums.set(key, (sums.get(key) ?? 0) + amount)
+  for (let at: Slot | undefined = slot; at !== undefined; at = at.parent)
+    at.usage = { count: at.usage.count + addedNodes, bytes: at.usage.bytes + addedBytes }
 }
 
 /** Returns a function that gives the exclusive or of the hashes of all nodes. It empties `changed`. */
-const makeDigest = (all: ReadonlyMap<string, Node>, changed: Set<string>): (() => string) => {
-  const hashes = new Map<string, bigint>()
+const makeDigest = (changed: Set<Slot>): (() => string) => {
+  const hashes = new Map<Slot, bigint>()
   let digest = 0n
   return () => {
-    for (const path of changed) {
-      const node = all.get(path)
-      const hash = node === undefined ? 0n : hashOf(showNode(path, node))
-      digest ^= (hashes.get(path) ?? 0n) ^ hash
-      hashes.set(path, hash)
+    for (const slot of changed) {
+      const hash = slot.node === undefined ? 0n : hashOf(showNode(slot.path, slot.node))
+      digest ^= (hashes.get(slot) ?? 0n) ^ hash
+      hashes.set(slot, hash)
     }
     changed.clear()
     return digest.toString(36)
@@ -169,13 +177,6 @@ export const hashOf = (text: string): bigint => {
     low ^= low >>> 15
   }
   return (BigInt(high >>> 0) << 32n) | BigInt(low >>> 0)
-}
-
-/** Returns the set under `key`, creating it if needed. */
-const setAt = <K>(sets: Map<K, Set<string>>, key: K): Set<string> => {
-  const set = sets.get(key) ?? new Set()
-  sets.set(key, set)
-  return set
 }
 
 /** Returns the metadata of a node as clients see it. */

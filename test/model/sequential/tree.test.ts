@@ -5,7 +5,7 @@ import type { Context } from '../../../model/sequential/context.js'
 import { write } from '../../../model/sequential/operations.js'
 import { countDescendants } from '../../../model/sequential/rare-operations.js'
 import type { Tree } from '../../../model/sequential/tree.js'
-import { BLANK, lengthOf, makeTree, undo } from '../../../model/sequential/tree.js'
+import { BLANK, lengthOf, makeTree, parentOf, undo } from '../../../model/sequential/tree.js'
 import { ZERO } from '../../../src/core/zxid.js'
 
 const PATHS = ['/a', '/a/b', '/a/b/é', '/ab']
@@ -24,12 +24,17 @@ it('has the totals of a recount after any changes and undos', () => {
         undo(tree.log, Math.max(0, tree.log.length - undone))
       }
       for (const root of ['/', ...PATHS]) {
-        const nodes = [...tree.all].filter(([path]) => root === '/' || `${path}/`.startsWith(`${root}/`))
-        const bytes = sum(nodes.map(([, { data }]) => lengthOf(data)))
-        expect(tree.usageOf(root)).toEqual({ count: nodes.length, bytes })
+        const paths = tree.paths().filter((path) => root === '/' || `${path}/`.startsWith(`${root}/`))
+        const bytes = sum(paths.map((path) => lengthOf(tree.get(path)?.data)))
+        expect(tree.usageOf(root)).toEqual({ count: paths.length, bytes })
+        const children = paths.filter((path) => path !== root && parentOf(path) === root)
+        expect(tree.childrenOf(root)).toEqual(new Set(children.map((path) => path.split('/').at(-1))))
       }
-      for (const session of [1n, 2n])
-        expect(tree.ownedBytes(session)).toBe(sum(tree.ownedBy(session).map((path) => 4 + Buffer.byteLength(path))))
+      for (const session of [1n, 2n]) {
+        const owned = PATHS.filter((path) => tree.get(path)?.ephemeralOwner === session)
+        expect(tree.ownedBy(session).toSorted()).toEqual(owned)
+        expect(tree.ownedBytes(session)).toBe(sum(owned.map((path) => 4 + Buffer.byteLength(path))))
+      }
     }),
   )
 })
@@ -54,9 +59,7 @@ const nodesRead = (size: number): number => {
   }
   const counting: Tree = {
     ...tree,
-    get all() {
-      return counted(tree.all.size, tree.all)
-    },
+    paths: () => counted(size, tree.paths()),
     get: (path) => counted(1, tree.get(path)),
     ownedBy: (session) => counted(size, tree.ownedBy(session)),
   }
