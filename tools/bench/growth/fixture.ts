@@ -102,6 +102,15 @@ export class Fixture {
     return costDuring(work, () => costOf(pid))
   }
 
+  /**
+   * Returns the server's cost during a second run of `reads`. The first would include compiling and collecting after the
+   * writes of `growTree`, which precede only the tenfold run.
+   */
+  async readingCost(reads: () => Promise<unknown>): Promise<Cost> {
+    await reads()
+    return this.serverCost(reads)
+  }
+
   /** Opens a session that lasts until the end of this run. */
   async connect(): Promise<Client> {
     const client = await connect((await this.server()).hosts, { sessionTimeoutMs: SESSION_TIMEOUT_MS })

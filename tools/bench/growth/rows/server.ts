@@ -119,7 +119,7 @@ const reads: readonly Row[] = [
     covers: ['exists', 'getData', 'sync', 'getAllChildrenNumber'],
     run: async (size, fixture) => {
       const [client, nodes] = [await fixture.connect(), await fixture.growTree(size)]
-      return fixture.serverCost(() =>
+      return fixture.readingCost(() =>
         pipelined(nodes, async ({ data, path }) => {
           const [, node, stat, count] = await Promise.all([
             client.sync(path),
@@ -156,7 +156,7 @@ const reads: readonly Row[] = [
     run: async (size, fixture) => {
       const operations = (await fixture.growTree(size)).map(({ path }) => ({ op: 'getData', path }) as const)
       const session = await openSession((await fixture.server()).process.location.client, CONNECT_LIMIT_MS)
-      const cost = await fixture.serverCost(async () => {
+      const cost = await fixture.readingCost(async () => {
         for (let round = 0; round < 2 * REPEATS; round += 1) {
           const { body } = await session.call({ op: 'multiRead', operations })
           assert(body?.op === 'multiRead' && body.results.filter(({ op }) => op === 'getData').length === size)
