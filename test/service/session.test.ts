@@ -39,3 +39,9 @@ describe('session', () => {
     expect([1, 5000, 99_000].map((wanted) => negotiateTimeout(wanted, 4000, 40_000))).toEqual([4000, 5000, 40_000])
   })
 })
+
+it('rejects a password with an extra byte, or with one wrong byte', () => {
+  const password = passwordOf(1n)
+  const wrong = [Uint8Array.of(...password, 0), password.map((byte, at) => (at === 15 ? byte ^ 1 : byte))]
+  expect(wrong.map((each) => isPasswordOf(1n, each))).toEqual([false, false])
+})

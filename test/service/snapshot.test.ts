@@ -172,6 +172,15 @@ it.each([
   expect(view(value(databaseFold.finish(builder, empty.lastProcessed)))).toEqual(view(single))
 })
 
+it('loads the same tree from any order in which parents precede their children', () => {
+  const [preOrder, byDepth] = [
+    ['', '/a', '/a/x', '/a/y', '/b'],
+    ['', '/b', '/a', '/b/z', '/a/y', '/a/x'],
+  ]
+  expect(view(value(restore(byDepth.map(node))))).toEqual(view(value(restore([...preOrder, '/b/z'].map(node)))))
+  expect(restore(['', '/a', '/a/', '/x/y'].map(node))).toEqual(E.left('/a/'))
+})
+
 it('lists its sessions and the ACLs in use without a visit of the znodes', () => {
   const session = { kind: 'session', id: 7n, timeoutMs: 4000 } as const
   const items = itemsOf(value(restore([session, ...itemsOf(empty)])))

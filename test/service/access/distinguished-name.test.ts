@@ -12,7 +12,7 @@ it.each([
   'CN=',
 ])('accepts %s as a distinguished name', (name) => expect(isDistinguishedName(name)).toBe(true))
 
-it.each(['bob', '', 'CN=a,b', '=a', 'CN=a,', 'CN="a', 'C N=a', 'bob:secret'])(
+it.each(['bob', '', 'CN=a,b', 'a,CN=b', '=a', 'CN=a,', 'CN="a', 'C N=a', 'bob:secret'])(
   'rejects %s as a distinguished name',
   (name) => expect(isDistinguishedName(name)).toBe(false),
 )

@@ -67,3 +67,12 @@ it('renders a file with one line per entry that has a value', () => {
     ]),
   ).toBe('a=0\nc=false\n')
 })
+
+it('keeps a property without a key or a value, and trims escaped whitespace', () => {
+  expect(read('=\na\n:b\n\\ c\\ =d ')).toEqual([
+    ['', '', 1],
+    ['a', '', 2],
+    ['', 'b', 3],
+    ['c', 'd', 4],
+  ])
+})

@@ -41,3 +41,14 @@ describe('the DIGEST-MD5 client', () => {
     expect(isRight(respondToChallenge({ user: 'bob', password: 'secret' }, 'client', bytes(challenge)))).toBe(true)
   })
 })
+
+it('answers with the realm of the challenge, and rejects one that is not UTF-8', () => {
+  const answer = (...realm: readonly number[]) =>
+    respondToChallenge(
+      { user: 'bob', password: '' },
+      'c',
+      Uint8Array.of(...bytes('nonce=n,charset=utf-8,algorithm=md5-sess,realm='), ...realm),
+    )
+  expect(new TextDecoder().decode(value(answer(...bytes('é'))).token)).toContain('realm="é"')
+  expect(answer(0xe9)).toEqual(left({ kind: 'Unfit', directive: 'realm' }))
+})
