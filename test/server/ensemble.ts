@@ -39,6 +39,7 @@ export interface EnsembleOptions {
   readonly observers?: number
   readonly globalOutstandingLimit?: number
   readonly committedWindow?: number
+  readonly snapshotSizeFactor?: number
   readonly snapCount?: number
   readonly limits?: Partial<ServerLimits>
   readonly maximumTransactionBytes?: number
@@ -71,7 +72,11 @@ export const configOf = (options: EnsembleOptions, self: ServerId): ServerConfig
       ensemble,
       reconfiguration: joiners > 0 ? 'Enabled' : 'Disabled',
       timing: { ...defaultTiming, ...options.timing },
-      limits: { ...defaultLimits, committedWindow: options.committedWindow ?? defaultLimits.committedWindow },
+      limits: {
+        ...defaultLimits,
+        committedWindow: options.committedWindow ?? defaultLimits.committedWindow,
+        snapshotSizeFactor: options.snapshotSizeFactor ?? defaultLimits.snapshotSizeFactor,
+      },
       rules,
     },
     tickTimeMs: 2000,

@@ -19,6 +19,7 @@ import { Ensemble } from './ensemble.js'
 import { violatedInvariants } from '../../simulation/checks/service/invariant.js'
 import { closeSession, create, createEphemeral, exists, getData, ping, setData, sync } from './requests.js'
 import { cover } from '../support/cover.js'
+import { messageWith } from '../support/messages.js'
 
 const started = (limits: Partial<ServerLimits> = {}, globalOutstandingLimit = 1000): Ensemble => {
   const ensemble = Ensemble.started({ participants: 1, limits, globalOutstandingLimit })
@@ -461,4 +462,32 @@ describe('a hard limit', () => {
     const limit = [expect.any(String), MAX_PENDING_PER_CONNECTION]
     expect(reasonsOf(ensemble)).toEqual([[client.connection, { code: 'too_many_requests', limit }]])
   })
+
+  it('admits watches up to the limit, and reports the share of the connection that it closes', () => {
+    const watchBytes = Watches.costOf({ size: 3, pathLength: 6 })
+    const ensemble = started({ watchBytes })
+    const [other, client] = [ensemble.connect(1), ensemble.connect(1)]
+    other.request(exists('/a', true))
+    for (const path of ['/a', '/b']) client.request(exists(path, true))
+    expect(reasonsOf(ensemble)).toEqual([])
+    client.request(exists('/c', true))
+    const reason = { code: 'too_many_watches', limit: ['watchBytes', watchBytes], detail: messageWith(3, 4) }
+    expect(reasonsOf(ensemble)).toEqual([[client.connection, reason]])
+  })
+})
+
+it('keeps a connection that was full paused while the server is busy, until its queue is empty', () => {
+  const ensemble = started({ pendingRequests: 4 }, 4)
+  const [full, others] = [ensemble.connect(1), Array.from({ length: 5 }, () => ensemble.connect(1))]
+  ensemble.holdsPersisted = true
+  for (const client of [full, full, full, full, ...others]) client.request(setData('/', ''))
+  const before = ensemble.effects(1).length
+  const resumes = [1, 2, 3, 4].map(() => {
+    ensemble.persistNext(1)
+    return ensemble
+      .effects(1)
+      .slice(before)
+      .filter((each) => each.kind === 'ClientResume' && each.connection === full.connection).length
+  })
+  expect(resumes).toEqual([0, 0, 0, 1])
 })

@@ -5,11 +5,13 @@ import * as Sequences from '../../src/core/sequence.js'
 import { checkedStep } from '../../src/server/peers/claims.js'
 import { backlogBytesOf } from '../../src/server/replica.js'
 import type { Transaction } from '../../src/service/transaction.js'
+import { mentioning } from '../support/messages.js'
 import { Ensemble } from './ensemble.js'
 import { closeSession, create, createEphemeral, remove, setData } from './requests.js'
 import type { Request } from '../../src/service/request.js'
 import { OPEN, READ_ONLY } from '../../src/service/acl.js'
 import { ENTRY_BYTES, serverLimits } from '../../src/server/limits.js'
+import { zxid } from '../../src/core/zxid.js'
 
 const bytesKept = (ensemble: Ensemble, id: number): number =>
   Sequences.toArray(ensemble.server(id).peer.history.entries).reduce(
@@ -130,4 +132,40 @@ it('halves its committed window only when that exceeds the byte limit', () => {
     return ensemble.server(1).peer.history.entries.length
   })
   expect(lengths).toEqual([2, 3, 4, 5, 6, 2, 3, 4, 2])
+})
+
+it('drops its deferred transactions and its divergence when it installs a snapshot', () => {
+  const ensemble = Ensemble.started({ participants: 3, committedWindow: 1 })
+  ensemble.alter(1, (server) => ({
+    ...server,
+    applyCredit: 0,
+    isContinuing: true,
+    trust: { ...server.trust, divergedAt: zxid(1, 0) },
+  }))
+  const client = ensemble.connect(3)
+  ensemble.inject({ kind: 'isolate', server: 1 })
+  for (const path of ['/a', '/b', '/c', '/d']) client.request(create(path))
+  ensemble.inject({ kind: 'reset', first: 1, second: 3 })
+  ensemble.inject({ kind: 'heal' })
+  ensemble.advance(5000)
+  expect(ensemble.server(1)).toMatchObject({
+    service: { kind: 'Follower' },
+    deferredBytes: 0,
+    trust: { divergedAt: undefined },
+  })
+  expect(view(ensemble.server(1).database)).toEqual(view(ensemble.server(3).database))
+})
+
+it('stops if the core proposes a transaction under another zxid than the encoded one', () => {
+  const stepCore = vi.fn(checkedStep<Transaction>)
+  const ensemble = Ensemble.started({ participants: 1, serving: { stepCore } })
+  const client = ensemble.connect(1)
+  stepCore.mockImplementation((...values) => {
+    const done = checkedStep(...values)
+    const effects = done.effects.map((each) =>
+      each.kind === 'Proposed' ? { ...each, entry: { ...each.entry, zxid: zxid(7, 7) } } : each,
+    )
+    return { ...done, effects }
+  })
+  expect(() => client.request(create('/a'))).toThrow(mentioning('7:7'))
 })

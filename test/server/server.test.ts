@@ -1,12 +1,16 @@
 /** The checks that surround every step. */
 import { expect, it } from 'vitest'
-import { step } from '../../src/server/server.js'
-import { Ensemble } from './ensemble.js'
+import { initial, step } from '../../src/server/server.js'
+import { configOf, Ensemble } from './ensemble.js'
 import { create, exists, sync } from './requests.js'
 import type { ServerEvent } from '../../src/server/event.js'
 import type { Packet } from '../../src/server/packet.js'
 import type { Request } from '../../src/service/request.js'
+import { empty } from '../../src/service/database.js'
 import { zxid } from '../../src/core/zxid.js'
+import { fromArray } from '../../src/core/sequence.js'
+import { contextAt, entryOf } from '../service/histories.js'
+import { emptyDisk } from '../../simulation/refinement/disk.js'
 
 it.each([1, 3])('makes no new value at server %i for an event that changes nothing', (id) => {
   const ensemble = Ensemble.started({ participants: 3, joiners: 1, serving: { ensembleId: 'one' } })
@@ -55,4 +59,26 @@ it("ignores a leader's packets about sessions if a learner sends them", () => {
       ensemble.preview(1, [{ kind: 'Received', from: 2, side, packet }]).some((each) => 'connection' in each),
     )
   expect([reachClients('leader'), reachClients('learner')]).toEqual([true, false].map((is) => [is, is, is]))
+})
+
+it.each([
+  [undefined, zxid(1, 1)],
+  [1, zxid(1, 2)],
+  [2, zxid(1, 3)],
+])('starts at the last of %s delivered entries, and takes no snapshot yet', (delivered, lastProcessed) => {
+  const config = configOf({ participants: 3, snapCount: 2 }, 1)
+  const entries = fromArray(
+    [2, 3].map((counter) => entryOf(contextAt(counter, 1n), { type: 'error', error: -1 }, undefined)),
+  )
+  const durable = {
+    ...emptyDisk,
+    acceptedEpoch: 1,
+    currentEpoch: 1,
+    base: zxid(1, 1),
+    entries,
+    ...(delivered && { delivered }),
+  }
+  const started = { kind: 'Started', durable, database: empty, applied: 9 } as const
+  const { effects, server } = step(config, initial(config), started, { monotonicMs: 0, wallMs: 0 })
+  expect([server.lastProcessed, effects.filter(({ kind }) => kind === 'SaveSnapshot')]).toEqual([lastProcessed, []])
 })

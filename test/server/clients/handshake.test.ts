@@ -8,7 +8,7 @@ import type { ReasonCode } from '../../../src/server/reason.js'
 import { initial, type Server, step } from '../../../src/server/server.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import { Ensemble } from '../ensemble.js'
-import { exists, ping } from '../requests.js'
+import { closeSession, exists, ping } from '../requests.js'
 import type { Packet } from '../../../src/server/packet.js'
 
 describe('a new connection', () => {
@@ -145,6 +145,16 @@ it('rejects a new session whose transaction has failed', () => {
     },
   })
   const client = ensemble.connect(1)
+  expect([client.transcript, ensemble.closeReasonOf(client)]).toEqual([['rejected'], 'session_gone'])
+})
+
+it.each([1, 2])('tells a client at server %i that its session has ended while it was resuming', (id) => {
+  const ensemble = Ensemble.started({ participants: 2 })
+  const owner = ensemble.connect(3 - id)
+  owner.send(closeSession)
+  ensemble.holdsPersisted = true
+  ensemble.run()
+  const client = ensemble.connect(id, { former: owner.session ?? expect.fail() })
   expect([client.transcript, ensemble.closeReasonOf(client)]).toEqual([['rejected'], 'session_gone'])
 })
 

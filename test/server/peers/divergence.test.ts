@@ -8,6 +8,7 @@ import {
   initial,
   isCheckDue,
   recordDigest,
+  recover,
   type Trust,
 } from '../../../src/server/peers/divergence.js'
 import type { Server } from '../../../src/server/state.js'
@@ -16,6 +17,7 @@ import * as Trees from '../../../src/service/tree.js'
 import { contextAt, entryOf } from '../../service/histories.js'
 import { Ensemble } from '../ensemble.js'
 import { create, remove, setData } from '../requests.js'
+import { emptyDisk } from '../../../simulation/refinement/disk.js'
 
 /** Changes the data of a znode without a transaction. */
 const damaged =
@@ -114,6 +116,15 @@ it('records a digest every 128 transactions, and keeps the last 1024', () => {
   expect(kept).toHaveLength(1024)
   expect(kept[0]).toEqual({ zxid: zxid(3, 256), digest: digestOf(empty) })
   expect(kept.at(-1)?.zxid).toEqual(zxid(3, 128 * 1025))
+})
+
+it('trusts an empty disk, but not a log without a snapshot', () => {
+  const entry = entryOf(contextAt(1, 1n), { type: 'createSession', timeoutMs: 1 }, undefined)
+  const standings = [[], [entry]].map((entries) => {
+    const durable = { ...emptyDisk, entries: Sequences.fromArray(entries) }
+    return recover({ kind: 'Started', durable, database: empty, applied: 0 }).standing
+  })
+  expect(standings).toEqual(['Confirmed', 'Recovered'])
 })
 
 it.each([

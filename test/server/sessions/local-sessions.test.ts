@@ -162,3 +162,19 @@ describe('read-only mode', () => {
     expect(ensemble.connect(id).request(create('/c'))?.error).toBe(errorCode.OK)
   })
 })
+
+it('runs the timer for local sessions only while there are any, and keeps one that becomes global', () => {
+  const ensemble = started({ localSessions: 'Upgraded' })
+  const timers = () =>
+    ensemble.effects(1).filter((each) => each.kind === 'SetTimer' && each.timer === 'session.local').length
+  const [upgraded, plain] = [ensemble.connect(1), ensemble.connect(1)]
+  plain.request(create('/plain'))
+  upgraded.request({ op: 'multi', operations: [create('/a'), createEphemeral('/e')] })
+  expect([timers(), ensemble.metrics(1).localSessions, global(ensemble)]).toEqual([1, 1, 1])
+  plain.request(closeSession)
+  for (const _ of [1, 2, 3, 4]) {
+    ensemble.advance(4000)
+    upgraded.request(exists('/'))
+  }
+  expect([timers(), upgraded.request(exists('/e'))?.error]).toEqual([1, errorCode.OK])
+})
