@@ -1,4 +1,4 @@
-/** Tests the edges of valid arguments. contract.test.ts tries the plainly invalid ones on every method. */
+/** Tests the edges of valid arguments. contract.ts tries the plainly invalid ones on every method. */
 import { expect, it } from 'vitest'
 import { OPEN, operation } from '../../../src/client/api/index.js'
 import type { Method } from '../../../src/client/api/signatures.js'
