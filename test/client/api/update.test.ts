@@ -6,9 +6,12 @@ import { createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client, NodeContent } from '../../../src/client/api/index.js'
 import { isError, operation, READ_ONLY } from '../../../src/client/api/index.js'
 import { MAX_LOST_WRITES } from '../../../src/client/api/retry.js'
+import { RETRY_MS } from '../../../src/client/api/follow.js'
+import { zxid } from '../../../src/core/zxid.js'
 import { untyped } from '../../support/untyped.js'
 import { fuzzWorkload } from '../workloads/harness.js'
 import { updateWorkload } from '../workloads/update.js'
+import { connected, DATA, STAT, track } from './scripted-session.js'
 
 const PATH = '/app/count'
 
@@ -178,5 +181,63 @@ it('says unknown only if it is cancelled during its write, and leaves no listene
     }
     expect(seen).toEqual(new Set(['ABORTED unsent +0', 'ABORTED unknown +1', 'done +1']))
   }))
+
+describe('against scripted responses', () => {
+  /** Starts an update, and returns once its write is in flight. */
+  const writing = async (data: string | null, version = 0) => {
+    const script = await connected()
+    const call = track(script.client.update(PATH, () => data, { timeoutMs: 3_600_000 }))
+    await script.settle()
+    await script.respond('OK')
+    await script.respond({ op: 'getData', data: null, stat: { ...STAT, version } })
+    return { script, call }
+  }
+
+  it.each([
+    ['BADVERSION', ['getData']],
+    ['NONODE', ['getData']],
+    ['THROTTLEDOP', []],
+  ] as const)('starts again after %s, at once with %j, and leaves no timer', async (code, ops) => {
+    const { script, call } = await writing(null)
+    await script.respond(code)
+    expect(script.ops).toEqual(ops)
+    await script.elapse(RETRY_MS)
+    await script.respond(DATA)
+    expect(script.requests).toMatchObject([{ op: 'setData', data: null }])
+    await script.respond({ op: 'setData', stat: STAT })
+    expect([call, script.timers.size]).toEqual([{ status: 'done', value: null }, 0])
+  })
+
+  it.each([
+    ['ab', 'ac', 'pending'],
+    ['ab', 'a', 'pending'],
+    ['ab', 'ab', 'CONNECTIONLOSS unknown'],
+    [null, 'a', 'pending'],
+    [null, '', 'CONNECTIONLOSS unknown'],
+  ])('after a lost write of %j, finds %j at a version that has wrapped around: %s', async (written, found, status) => {
+    const { script, call } = await writing(written, 2 ** 31 - 1)
+    await script.disconnect()
+    await script.accept()
+    await script.respond('NOAUTH')
+    const stat = { ...STAT, version: -(2 ** 31), mzxid: zxid(1, 1) }
+    await script.respond({ op: 'getData', data: Buffer.from(found), stat })
+    expect(call.status).toBe(status)
+  })
+
+  it('waits for its write until its own timeout, and not that of a request', async () => {
+    const { script, call } = await writing('')
+    await script.elapse(3_599_999)
+    expect(call.status).toBe('pending')
+    await script.elapse(1)
+    expect(call).toMatchObject({ status: 'REQUESTTIMEOUT unknown', value: { path: PATH } })
+  })
+
+  it('sends nothing if its signal has already fired', async () => {
+    const script = await connected()
+    const call = track(script.client.update(PATH, increment, { signal: AbortSignal.abort('why') }))
+    await script.settle()
+    expect([call, script.ops]).toMatchObject([{ status: 'ABORTED unsent', value: { path: PATH, cause: 'why' } }, []])
+  })
+})
 
 describe('the workload', () => fuzzWorkload(updateWorkload))

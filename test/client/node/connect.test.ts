@@ -121,3 +121,16 @@ it.each([
 ])('rejects connect(%j, %j)', async (hosts, options) => {
   await expect(connect(untyped(hosts), untyped(options))).rejects.toMatchObject({ code: 'BADARGUMENTS' })
 })
+
+it.each([
+  ['sasl', 'ann:1', 'BADARGUMENTS'],
+  ['sasl', 'bob:1', 'ABORTED'],
+  ['digest', 'ann:1', 'ABORTED'],
+])('allows only one SASL login: with a second credential %s %s, it fails with %s', async (scheme, auth, code) => {
+  const credentials = [
+    { scheme: 'sasl', auth: 'bob:1' },
+    { scheme, auth },
+  ]
+  const hosts = `127.0.0.1:${await freePort()}`
+  await expect(connect(hosts, { credentials, signal: AbortSignal.abort() })).rejects.toMatchObject({ code })
+})

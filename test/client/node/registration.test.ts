@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import type { Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client, OpenSession } from '../../../src/client/node/index.js'
-import { connect, isError, operation, READ_ONLY, register } from '../../../src/client/node/index.js'
+import { connect, isError, OPEN, operation, READ_ONLY, register } from '../../../src/client/node/index.js'
 import { untyped } from '../../support/untyped.js'
 import { fuzzWorkload } from '../workloads/harness.js'
 import { registrationWorkload } from '../workloads/registration.js'
@@ -143,6 +143,19 @@ it('reports a later error through its signal and its release', () =>
     await ended
     const codes = [codeOf(registration.signal.reason), await registration.release().catch(codeOf)]
     expect(codes).toEqual(['NODEEXISTS', 'NODEEXISTS'])
+  }))
+
+it('gives its ACL to the node and to new parents, and reports a release or a cancellation as ABORTED', () =>
+  scenario(async ({ ensemble, open }) => {
+    const [reader, acl] = [ensemble.client(), OPEN.map((entry) => ({ ...entry, permissions: 23 }))]
+    const registration = await register(open, PATH, null, { acl })
+    await reader.sync()
+    const found = await Promise.all([reader.get(PATH), reader.getAcl(PATH), reader.getAcl('/members')])
+    expect(found).toMatchObject([{ isNull: true }, { acl }, { acl }])
+    await registration.release()
+    expect(registration.signal.reason).toMatchObject({ code: 'ABORTED', path: PATH })
+    const cancelled = register(open, PATH, '', { signal: AbortSignal.abort('why') })
+    await expect(cancelled).rejects.toMatchObject({ code: 'ABORTED', path: PATH, cause: 'why' })
   }))
 
 describe('the workload', () => fuzzWorkload(registrationWorkload))

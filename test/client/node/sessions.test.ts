@@ -6,6 +6,8 @@ import type { Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client } from '../../../src/client/node/index.js'
 import { connect, runInSessions, ZooKeeperError } from '../../../src/client/node/index.js'
+import { untyped } from '../../support/untyped.js'
+import { connected, type ScriptedSession, track } from '../api/scripted-session.js'
 
 type Work = Parameters<typeof runInSessions>[1]
 
@@ -43,6 +45,7 @@ it.each([
   new ZooKeeperError('REQUESTTIMEOUT', 'unsent'),
   new Error('wrapped', { cause: new Error('twice', { cause: lost }) }),
   new DOMException('without a cause', 'AbortError'),
+  new ZooKeeperError('ABORTED', 'unsent'),
 ])('starts again after %s', async (thrown) => {
   expect(await runTwice(() => Promise.reject(thrown))).toMatchObject({ error: undefined, runs: { length: 2 } })
 })
@@ -53,6 +56,8 @@ it.each([
   new ZooKeeperError('AUTHFAILED', 'refused'),
   new ZooKeeperError('ABORTED', 'unsent', { cause: new DOMException('too slow', 'TimeoutError') }),
   cyclic,
+  untyped(null),
+  untyped('a string'),
 ])('closes the session and rejects after %s', async (thrown) => {
   const { error, runs } = await runTwice(() => Promise.reject(thrown))
   expect(error).toBe(thrown)
@@ -127,4 +132,51 @@ it('keeps connecting through an outage, and cancels a connect at the shutdown', 
     await runInSessions(open, () => expect.unreachable(), { signal: AbortSignal.timeout(40_000) })
     expect([attempts, Math.floor(ensemble.nowMs() / 1000)]).toEqual([3, 40])
   })
+})
+
+it.each<readonly [unknown, (script: ScriptedSession, shutdown: AbortController) => unknown]>([
+  [{ code: 'SESSIONEXPIRED' }, (script) => script.expire()],
+  [
+    { code: 'AUTHFAILED' },
+    (script) => Promise.allSettled([script.client.addAuth('x', ''), script.respond('AUTHFAILED')]),
+  ],
+  [{ code: 'own' }, (_, shutdown) => shutdown.abort({ code: 'own' })],
+])("fires the work's signal with the reason %j, and accepts that reason at the shutdown", async (reason, end) => {
+  const [script, shutdown] = [await connected(), new AbortController()]
+  const work: Work = async (_, signal) => {
+    await once(signal, 'abort')
+    shutdown.abort(signal.reason)
+    signal.throwIfAborted()
+  }
+  const call = track(runInSessions(() => script.client, work, { signal: shutdown.signal }))
+  await script.settle()
+  await end(script, shutdown)
+  await script.settle()
+  await script.elapse(4000)
+  expect([call.status, shutdown.signal.reason]).toMatchObject(['done', reason])
+})
+
+it('closes a session that opens during the shutdown, without running the work', async () => {
+  const [script, shutdown] = [await connected(), new AbortController()]
+  const call = track(
+    runInSessions(
+      () => script.client,
+      () => expect.unreachable(),
+      { signal: shutdown.signal },
+    ),
+  )
+  shutdown.abort()
+  await script.settle()
+  expect(script.ops).toEqual(['closeSession'])
+  await script.respond('OK')
+  expect(call.status).toBe('done')
+})
+
+it('opens no session if the work or the options are invalid', async () => {
+  const open = (): Client => expect.unreachable()
+  for (const call of [
+    () => runInSessions(open, untyped(1)),
+    () => runInSessions(open, untyped(open), untyped({ signal: 1 })),
+  ])
+    await expect(call()).rejects.toMatchObject({ code: 'BADARGUMENTS' })
 })

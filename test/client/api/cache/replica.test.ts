@@ -112,3 +112,77 @@ it('stops if another watch on its root has replaced its own, as on ZooKeeper 3.8
   await script.respond('MARSHALLINGERROR')
   expect(replica.signal.reason).toMatchObject({ code: 'UNIMPLEMENTED', path: '/r' })
 })
+
+it.each([
+  ['OK', [], 'current'],
+  ['NOWATCHER', ['addWatch'], 'stale'],
+] as const)('after %s for the check of its watch, sends %j and is %s', async (result, ops, state) => {
+  const [script, replica] = await start(0)
+  track(script.client.get('/other', () => undefined))
+  await script.respond(DATA)
+  expect(script.ops).toEqual([])
+  track(script.client.get('/r', () => undefined))
+  await script.respond(DATA)
+  await script.respond(result)
+  expect([script.ops, replica.state]).toEqual([ops, state])
+})
+
+it('lists the children only of a node that is new, and drops it if it is gone by then', async () => {
+  const [script, replica] = await start(0)
+  const parent = { ...LEAF, stat: { ...STAT, childCount: 1 } }
+  const listings = []
+  for (const path of ['/app/r', '/app/r/no/parent', '/app/r/new']) {
+    await script.fire('NodeCreated', path)
+    await script.respond(parent)
+    listings.push(script.ops)
+  }
+  expect([listings, replica.view.paths()]).toEqual([
+    [[], [], ['getChildren']],
+    ['/r', '/r/new'],
+  ])
+  await script.respond('NONODE')
+  expect(replica.view.paths()).toEqual(['/r'])
+})
+
+it('reports new data even without a new zxid, as in the usage of a quota', async () => {
+  const [script, replica] = await start(0)
+  const changes: unknown[] = []
+  replica.view.listeners.add((path) => changes.push(replica.view.get(path)?.data.toString()))
+  for (const text of ['', 'ab', 'ab', 'ac', 'acd']) {
+    await script.fire('NodeDataChanged', '/app/r')
+    await script.respond({ ...LEAF, data: Buffer.from(text) })
+  }
+  expect(changes).toEqual(['ab', 'ac', 'acd'])
+})
+
+it('looks for a missing root at each audit', async () => {
+  const [script, replica] = await start(0)
+  await script.fire('NodeDeleted', '/app/r')
+  await script.respond('NONODE')
+  await script.elapse(AUDIT_MS)
+  expect([(await drain(script)).paths, replica.view.size]).toEqual([['/app/r'], 1])
+})
+
+it('stays stale after a round that a connection loss has interrupted, until it has read every node again', async () => {
+  const [script, replica] = await start(1)
+  await script.disconnect()
+  await script.accept()
+  await script.elapse(RETRY_MS)
+  await script.respond('OK', LEAF)
+  expect([replica.state, (await drain(script)).paths, replica.state]).toEqual([
+    'stale',
+    ['/app/r', '/app/r/0'],
+    'current',
+  ])
+})
+
+it('sets its watch again if the connection is lost before the response', async () => {
+  const script = await connected()
+  const call = track(script.client.cache('/r'))
+  await script.disconnect()
+  await script.accept()
+  await script.elapse(RETRY_MS)
+  expect(script.ops).toEqual(['addWatch'])
+  for (const response of ['OK', LEAF, 'OK'] as const) await script.respond(response)
+  expect([call.status, JSON.stringify(call.value)]).toEqual(['done', '{"path":"/r","state":"current"}'])
+})

@@ -268,3 +268,34 @@ describe('the end', () => {
       expect([cache.state, contentOf(cache)]).toEqual(['current', INITIAL])
     }))
 })
+
+it('rejects invalid options of sync and events', () =>
+  scenario(async ({ client }) => {
+    await using cache = await client.cache('/app')
+    await expect(cache.sync({ timeoutMs: 0 })).rejects.toMatchObject({ code: 'BADARGUMENTS' })
+    expect(() => cache.events(untyped({ timeoutMs: 1 }))).toThrow(failsWith('BADARGUMENTS'))
+  }))
+
+it('ends a pending sync at its signal or at the disposal of the cache, and leaves no listener', () =>
+  scenario(async ({ client }) => {
+    const [cache, stop, { signal }] = [await client.cache('/app'), new AbortController(), new AbortController()]
+    await cache.sync({ signal })
+    const [aborted, disposed] = [cache.sync({ signal: stop.signal }), cache.sync({ signal })]
+    stop.abort('why')
+    await expect(aborted).rejects.toMatchObject({ code: 'ABORTED', path: '/app', cause: 'why' })
+    const [reason] = await Promise.all([disposed.catch((error: unknown) => error), cache[Symbol.asyncDispose]()])
+    expect(reason).toBe(cache.signal.reason)
+    expect([reason, getEventListeners(signal, 'abort')]).toMatchObject([{ code: 'ABORTED', path: '/app' }, []])
+  }))
+
+it('yields no further event once the signal of the events has fired', () =>
+  scenario(async ({ client }) => {
+    await using cache = await client.cache('/app')
+    const stop = new AbortController()
+    const started = cache.events({ signal: stop.signal })
+    await started.next()
+    stop.abort('why')
+    for (const events of [started, cache.events({ signal: stop.signal })])
+      await expect(events.next()).rejects.toMatchObject({ code: 'ABORTED', path: '/app', cause: 'why' })
+    expect(getEventListeners(stop.signal, 'abort')).toEqual([])
+  }))
