@@ -22,12 +22,14 @@ export const showJson = (json: unknown): string => {
   return plainLines(text.length > 2 * END_LENGTH ? `${text.slice(0, END_LENGTH)} … ${text.slice(-END_LENGTH)}` : text)
 }
 
-/** Returns JSON without the key `type` and the quotes around words, and with spaces at which a line can wrap. */
+/** Returns JSON without the key of a named `type` and the quotes around words, and with spaces at which a line can wrap. */
 const compact = (json: unknown): string => {
   if (Array.isArray(json)) return `[${json.map(compact).join(' ')}]`
   if (typeof json === 'string' && /^[a-z][\w-]*$/i.test(json)) return json
   if (typeof json !== 'object' || json === null) return JSON.stringify(json)
-  const fields = Object.entries(json).map(([key, field]) => (key === 'type' ? '' : `${compact(key)}:`) + compact(field))
+  const fields = Object.entries(json).map(([key, field]) =>
+    key === 'type' && typeof field === 'string' ? compact(field) : `${compact(key)}:${compact(field)}`,
+  )
   return `{${fields.join(' ')}}`
 }
 

@@ -19,8 +19,12 @@ export interface NodeProcessOptions {
   readonly onStderr?: (text: string) => void
 }
 
-/** The number of characters kept from the end of standard error. */
-const MAX_STDERR_LENGTH = 2000
+/** The number of characters kept from the end of standard error. An error with its stack trace can need most of them. */
+const MAX_STDERR_LENGTH = 8000
+
+/** Returns the end of a text, from the start of a line unless the last line alone is too long. */
+const tailOf = (text: string): string =>
+  text.length <= MAX_STDERR_LENGTH ? text : text.slice(-MAX_STDERR_LENGTH).replace(/^.*\n(?=[^])/, '')
 
 /** Runs the shell command once per server, on first use. A call that follows a failure starts a new process. */
 export const openNodes = (command: string, options: NodeProcessOptions): NodeProcesses => {
@@ -66,7 +70,7 @@ class NodeProcess {
     stdin.on('error', () => undefined)
     stdout.setEncoding('utf8').on('data', (text: string) => this.read(text))
     stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.stderr = (this.stderr + text).slice(-MAX_STDERR_LENGTH)
+      this.stderr = tailOf(this.stderr + text)
       options.onStderr?.(text)
     })
     this.child.on('error', ({ message }) => this.fail(`could not start: ${message}`))

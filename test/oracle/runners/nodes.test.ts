@@ -43,10 +43,13 @@ describe('the process of a node', () => {
     expect(await open(IDLE, 20).call(1, 'a')).toEqual(left(expect.stringMatching(/\b20\b/)))
   })
 
-  it('keeps only the end of its standard error', async () => {
-    const nodes = open(script('console.error("y\\n".repeat(100000) + "last")'))
+  it.each([
+    ['whole lines', '"yes\\n".repeat(5000) + "last"', /^(?:yes\n){1000,2000}last\n$/],
+    ['the end of a long line', '"y".repeat(20000)', /^y{7999}\n$/],
+  ])('keeps only the end of its standard error, as %s', async (_, text, expected) => {
+    const nodes = open(script(`console.error(${text})`))
     await nodes.call(1, 'a')
-    expect(nodes.stderrOf(1)).toMatch(/^[y\n]{1,2000}last\n$/)
+    expect(nodes.stderrOf(1)).toMatch(expected)
   })
 
   it('is replaced after a failure', async () => {

@@ -82,9 +82,16 @@ export const renderBrief = (failure: Failure): string => {
 /** The number of lines that a brief report keeps from each end of the evidence. */
 const EVIDENCE_END_LINES = 7
 
-/** Omits the frames of stack traces. Some languages print the error before them, and some after. */
-const shortenEvidence = (evidence: readonly string[]): readonly string[] => {
-  const lines = evidence.filter((line) => line.trim() !== '' && !/^(?:\s|\\t)+at /.test(line))
+/** The first frame of a stack trace is often a helper that only throws. */
+const KEPT_FRAMES = 2
+
+const isFrame = (line: string): boolean => /^(?:\s|\\t)+at /.test(line)
+
+/** Omits the outer frames of stack traces. Some languages print the error before them, and some after. */
+export const shortenEvidence = (evidence: readonly string[]): readonly string[] => {
+  const isOuterFrame = (index: number): boolean =>
+    index >= KEPT_FRAMES && evidence.slice(index - KEPT_FRAMES, index + 1).every(isFrame)
+  const lines = evidence.filter((line, index) => line.trim() !== '' && !isOuterFrame(index))
   const omitted = lines.length - 2 * EVIDENCE_END_LINES
   return omitted > 1 ? lines.toSpliced(EVIDENCE_END_LINES, omitted, `… ${omitted} lines omitted …`) : lines
 }
