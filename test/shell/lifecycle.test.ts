@@ -1,7 +1,8 @@
 /** Tests the wiring around the steps of a server: what reaches the disk and the log, and how the server ends. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { isLeft, left } from 'fp-ts/lib/Either.js'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { HostPatch } from '../../simulation/host/ensemble/server.js'
 import { makeDisk } from '../../simulation/host/system/disk.js'
 import { exitCode } from '../../src/configuration/limits.js'
@@ -9,14 +10,20 @@ import type { StartConfiguration } from '../../src/configuration/start-configura
 import { defaultTiming } from '../../src/core/config.js'
 import { zxid } from '../../src/core/zxid.js'
 import type { Driver, Host } from '../../src/host/host.js'
+import { silentLog } from '../../src/host/runtime/log.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ServerEvent } from '../../src/server/event.js'
+import { OPEN } from '../../src/service/acl.js'
 import { nodeHost } from '../../src/shell/node/host.js'
+import { startServer } from '../../src/shell/running-server.js'
+import { decodeSuperblock } from '../../src/storage/superblock.js'
 import { alarmsIn, nodesOf, simulate } from '../simulation/host/scenario.js'
-import { NO_LOCK } from '../storage/support/harness.js'
+import { at, NO_LOCK } from '../storage/support/harness.js'
 import { temporaryDirectory } from '../support/ensemble.js'
+import { hostLimits } from '../support/limits.js'
+import { RawConnection } from '../support/raw.js'
 import { endTurns, useFakeClock } from '../transport/fake-socket.js'
-import { startTestServer } from './support.js'
+import { configurationIn, startTestServer } from './support.js'
 
 /** Starts a standalone server on which the test can perform effects, and whose events it sees. */
 const start = async (changes: Partial<StartConfiguration> = {}, disk = makeDisk()) => {
@@ -68,6 +75,7 @@ it('starts with what it has recorded, and keeps an audit log across its starts',
   first.disk.put('/data/initialize', new Uint8Array())
   first.perform(
     { kind: 'RecordIdRequired' },
+    { kind: 'RecordDifference', zxid: zxid(1, 1) },
     { kind: 'WithdrawDeclaration' },
     { kind: 'Audited', entries: [{ session: 1n, operation: 'create', result: 'success' }] },
     { kind: 'HistoriesDiffer', reason: '' },
@@ -75,10 +83,103 @@ it('starts with what it has recorded, and keeps an audit log across its starts',
   )
   await first.stop()
   expect(first.alarms()).toEqual(['history.differs', 'client.closed'])
+  expect(decodeSuperblock(first.disk.read(at('superblock')))?.differsAt).toEqual(zxid(1, 1))
   expect(first.disk.paths()).not.toContain('/data/initialize')
   expect(first.events[0]).toMatchObject({ isIdRequired: false, hasToleratedMismatch: false })
   expect((await start(settings, first.disk)).events[0]).toMatchObject({ isIdRequired: true })
   expect(readFileSync(settings.auditFile, 'utf8')).toMatch(/=serverStart\t.*=create\t.*=serverStop\t.*=serverStart\t/s)
+})
+
+describe('a start', () => {
+  const FATAL: ServerEffect = { kind: 'Fatal', reason: '' }
+
+  /** Starts a server, and stops it or lets it fail in one phase. Returns the phases and stops that have happened. */
+  const interrupt = async (phase: string, how: 'stop' | 'failure') => {
+    const [stopping, seen, drivers] = [new AbortController(), new Array<string>(), new Array<Driver>()]
+    const reach = (reached: string): void => {
+      seen.push(reached)
+      if (reached !== phase) return
+      if (how === 'stop') stopping.abort()
+      else drivers[0]?.perform(FATAL)
+    }
+    const host: Host = {
+      ...nodeHost,
+      limits: { ...hostLimits, intervalMs: 50 },
+      files: { ...nodeHost.files, ...makeDisk() },
+      lock: async () => {
+        reach('lock')
+        return { ...NO_LOCK, release: async () => void seen.push('unlock') }
+      },
+      wrapDriver: (driver) => {
+        drivers.push(driver)
+        const step: Driver['step'] = (config, state, event, now) => {
+          if (event.kind === 'Started') reach('step')
+          return driver.step(config, state, event, now)
+        }
+        return { ...driver, step }
+      },
+      extras: {
+        ...(nodeHost.extras ?? expect.unreachable()),
+        openHttpPorts: async () => {
+          reach('http')
+          return { ports: {}, statusAddress: undefined, stop: () => void seen.push('close http') }
+        },
+      },
+    }
+    const started = await startServer(
+      host,
+      { ...configurationIn('/data'), standalone: true },
+      silentLog,
+      stopping.signal,
+    )
+    return { code: isLeft(started) ? started.left : await started.right.ended, seen }
+  }
+
+  it.each([
+    ['stop', 'lock', exitCode.stopped, ['lock', 'unlock']],
+    ['stop', 'step', exitCode.stopped, ['lock', 'step', 'unlock']],
+    ['failure', 'step', exitCode.fatal, ['lock', 'step', 'unlock']],
+    ['failure', 'http', exitCode.fatal, ['lock', 'step', 'http', 'close http', 'unlock']],
+  ] as const)(
+    'goes no further after a %s in the phase "%s", and releases everything',
+    async (how, phase, code, seen) => {
+      expect(await interrupt(phase, how)).toEqual({ code, seen })
+    },
+  )
+
+  it('is refused if the host lacks a configured feature', async () => {
+    const configuration = { ...configurationIn(temporaryDirectory()), auditFile: join(temporaryDirectory(), 'audit') }
+    expect(await startServer({ ...nodeHost, extras: undefined }, configuration, silentLog)).toEqual(
+      left(exitCode.misconfigured),
+    )
+  })
+})
+
+it('counts committed transactions in the backlog until it has applied them', async () => {
+  const samples: { readonly backlog: number; readonly deferred: number }[] = []
+  const wrapDriver: Host['wrapDriver'] = (driver) => ({
+    ...driver,
+    step: (config, state, event, now) => {
+      if (event.kind === 'Continued' && state.deferredBytes > 0)
+        samples.push({ backlog: server.view().disk.backlogBytes, deferred: state.deferredBytes })
+      return driver.step(config, state, event, now)
+    },
+  })
+  const server = await startTestServer({ standalone: true }, { limits: { ...hostLimits, applyCredit: 1 }, wrapDriver })
+  onTestFinished(server.dispose)
+  const client = await RawConnection.open(server.ports.client ?? 0)
+  await client.handshake()
+  const creates = ['/a', '/b', '/c', '/d', '/e'].map(
+    (path) => ({ op: 'create', path, data: null, acl: OPEN, flags: 0 }) as const,
+  )
+  client.send(creates)
+  for (const { op } of creates) await client.reply(op)
+  client.socket.destroy()
+  expect(samples.length).toBeGreaterThan(1)
+  expect([samples.filter(({ backlog, deferred }) => backlog < deferred), server.view().disk.backlogBytes]).toEqual([
+    [],
+    0,
+  ])
 })
 
 it('polls twice per tick, counts a slow disk as progress, records its commit, and leaves no timer', async () => {

@@ -59,3 +59,9 @@ describe('log messages while waiting for a quorum', () => {
     expect(vi.getTimerCount()).toBe(0)
   })
 })
+
+it('reports deferred transactions before any missing vote', () => {
+  const waitWith = (length: number) =>
+    describeWait({ peer: peer(looking([1])), leaderRefusal: 'REASON', deferred: { length } })
+  expect([waitWith(77), waitWith(0)]).toEqual([expect.stringMatching(/^\D*77\D*$/), expect.stringContaining('REASON')])
+})

@@ -8,7 +8,8 @@ import { plaintext } from '../../../../src/transport/node/network.js'
 import { makeLoopTurn } from '../../../../src/host/runtime/loop-turn.js'
 import { get } from '../../../support/http.js'
 import { untilTrue } from '../../../support/wait.js'
-import { closed, open, recordingLog } from '../../../transport/support.js'
+import { endTurns, FakeSocket, useFakeClock } from '../../../transport/fake-socket.js'
+import { closed, exchange, Mailbox, open, recordingLog } from '../../../transport/support.js'
 import { messageWith } from '../../../support/messages.js'
 import { hostLimits, NEVER_MS } from '../../../support/limits.js'
 
@@ -22,11 +23,16 @@ afterEach(() => {
   for (const port of opened.splice(0)) port.close()
 })
 
-const start = async (handle: HttpPortOptions['handle'], port = 0, idleTimeoutMs = NEVER_MS) => {
+const start = async (
+  handle: HttpPortOptions['handle'],
+  port = 0,
+  idleTimeoutMs = NEVER_MS,
+  transport: HttpPortOptions['transport'] = plaintext,
+) => {
   const log = recordingLog()
   const http = await openHttpPort({
     address: { host: '127.0.0.1', port },
-    transport: plaintext,
+    transport,
     idleTimeoutMs,
     handle,
     turn: makeLoopTurn(hostLimits),
@@ -221,5 +227,116 @@ describe('the HTTP port', () => {
     await expect(start(() => text(200, 'other'), port)).rejects.toMatchObject({
       message: messageWith('EADDRINUSE', `:${port}`),
     })
+  })
+})
+
+describe('a connection of the HTTP port', () => {
+  const headOf = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`
+
+  /**
+   * Starts a port whose transport returns fake sockets, so that the test decides when a client reads. `/held` waits for
+   * `held`, `/full` endlessly fills the socket, and `/empty` endlessly yields to the event loop.
+   */
+  const startWithFakes = async () => {
+    useFakeClock()
+    const [accepted, held, generated] = [new Mailbox<FakeSocket>(), new Mailbox<() => void>(), vi.fn()]
+    const endless = function* (chunk: string): Generator<string> {
+      for (; ; generated()) yield chunk
+    }
+    const handle: HttpPortOptions['handle'] = ({ path }) => {
+      if (path === '/held') return new Promise((resolve) => held.put(() => resolve(text(200, path))))
+      if (path === '/') return text(200, 'ü')
+      return { status: 200, type: 'text/plain', body: endless(path === '/full' ? 'x'.repeat(20_000) : '') }
+    }
+    const accept: HttpPortOptions['transport']['accept'] = (real, ready) => {
+      const fake = Object.assign(new FakeSocket(), { setTimeout: vi.fn() }).once('close', () => real.destroy())
+      real.once('close', () => fake.destroy())
+      ready(fake)
+      accepted.put(fake)
+    }
+    const { close, port } = await start(handle, 0, NEVER_MS, { accept })
+    const send = async (bytes: string, isStuck = false): Promise<FakeSocket> => {
+      void closed(await open(port))
+      const socket = Object.assign(await accepted.next(), { isStuck })
+      await socket.receive(bytes).then(endTurns)
+      return socket
+    }
+    const sendMany = async (count: number, path: string): Promise<readonly FakeSocket[]> => {
+      const sockets: FakeSocket[] = []
+      while (sockets.length < count) sockets.push(await send(headOf(path), true))
+      return sockets
+    }
+    return { close, generated, held, send, sendMany }
+  }
+
+  it('is evicted at the limit if it has not read for the longest time, but never while its handler runs', async () => {
+    const { close, send, sendMany } = await startWithFakes()
+    const sockets = [await send(headOf('/held')), ...(await sendMany(limits.httpConnections - 1, '/full'))]
+    const evicted = () => sockets.flatMap(({ destroyed }, index) => (destroyed ? [index] : []))
+    expect(evicted()).toEqual([])
+    sockets[1]?.drainOnce()
+    await endTurns()
+    sockets.push(...(await sendMany(2, '/held')))
+    expect(evicted()).toEqual([2, 3])
+    close()
+    expect(evicted()).toHaveLength(sockets.length)
+  })
+
+  it('is evicted if it does not read a complete response, and frees its place if it breaks', async () => {
+    const { send, sendMany } = await startWithFakes()
+    const [broken] = await sendMany(limits.httpConnections - 1, '/held')
+    const unread = await send(headOf('/'), true)
+    const admitted = await send(headOf('/held'))
+    expect([unread, admitted, await send(headOf('/'))].map(({ destroyed }) => destroyed)).toEqual([true, false, true])
+    await broken?.disconnect('ECONNRESET')
+    expect((await send(headOf('/'))).text).toMatch(/^HTTP\/1\.1 200 /)
+  })
+
+  it('gets one more chunk each time that it drains, and no more once it has closed', async () => {
+    const { generated, send } = await startWithFakes()
+    const slow = await send(headOf('/full'), true)
+    slow.drainOnce()
+    await endTurns()
+    expect(generated).toHaveBeenCalledTimes(1)
+    const gone = await send(headOf('/empty'))
+    expect(generated.mock.calls.length).toBeGreaterThan(1)
+    await gone.disconnect('ECONNRESET')
+    generated.mockClear()
+    await endTurns()
+    expect([generated.mock.calls, gone.text]).toEqual([[], ''])
+  })
+
+  it('has a timeout for its headers, which ends when they are complete', async () => {
+    const { held, send } = await startWithFakes()
+    const [split, stalled] = [await send('\r\n'), await send('GET')]
+    vi.advanceTimersByTime(limits.timeoutMs - 1)
+    for (const character of headOf('/held')) await split.receive(character)
+    const respond = await held.next()
+    const ended = closed(stalled)
+    vi.advanceTimersByTime(1)
+    await ended
+    respond()
+    await endTurns()
+    expect(split.text).toMatch(/^HTTP\/1\.1 200 /)
+  })
+
+  it.each([
+    ['a length in bytes', headOf('/'), /^Content-Length: 2\r$/m],
+    ['no length for chunks', headOf('/full'), /^Transfer-Encoding: chunked\r$/m],
+    ['status 400 for an invalid path', headOf('//'), /^HTTP\/1\.1 400 /],
+    ['no response to unfinished headers at the limit', 'GET /'.padEnd(limits.httpHeaderBytes, 'a'), /^$/],
+    ['status 431 for longer ones', 'GET /'.padEnd(2 * limits.httpHeaderBytes, 'a'), /^HTTP\/1\.1 431 /],
+  ])('gets %s', async (_, request, response) => {
+    const socket = await (await startWithFakes()).send(request, true)
+    socket.drainOnce()
+    expect(socket.text).toMatch(response)
+  })
+
+  it('is closed after the idle timeout if its response makes no progress', async () => {
+    const idle = function* (): Generator<string> {
+      for (yield 'begun'; ; ) yield ''
+    }
+    const { port } = await start(() => ({ status: 200, type: 'text/plain', body: idle() }), 0, 20)
+    expect(await exchange(port, headOf('/'))).not.toMatch(/\r\n0\r\n\r\n$/)
   })
 })
