@@ -78,6 +78,21 @@ describe('a snapshot from the leader', () => {
     await new Promise((resolve) => source.resume.mockImplementation(resolve))
   })
 
+  it.each(['ends', 'is discarded', 'cannot be written'])('resumes the socket when the transfer %s', async (end) => {
+    const [disk, source] = [makeDisk(), { pause: vi.fn(), resume: vi.fn() }]
+    const each = await open(disk)
+    if (end === 'cannot be written') disk.refuse('open', 'receiving-snapshot', 'ENOSPC')
+    const copy = receive(each, DATABASE, source)
+    copy.write(new Uint8Array(limits.syncBytes))
+    if (end === 'ends') copy.end(DATABASE)
+    else if (end === 'is discarded') each.storage.discardIncoming()
+    else await each.append(entries(1, 1, 1))
+    expect(source.resume).toHaveBeenCalledOnce()
+    // The bytes that follow a cancellation must not pause the socket for ever.
+    if (end !== 'ends') copy.write(new Uint8Array(limits.syncBytes))
+    expect(source.pause).toHaveBeenCalledOnce()
+  })
+
   it('keeps the old history and fails the installation if the file cannot be written', async () => {
     const disk = makeDisk()
     const each = await open(disk)

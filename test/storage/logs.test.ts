@@ -90,6 +90,19 @@ describe('a replay', () => {
     expect([show(replayed.last), replayed.failure?.kind]).toEqual([last, failure])
   })
 
+  test('reports an unreadable log as damage, and passes on any other error', async () => {
+    const { disk, logs, replay } = await directoryWith({ [FIRST]: log(1, 1, 2) })
+    const defect = new RangeError()
+    const fail = (): never => {
+      throw defect
+    }
+    await expect(replayLogs(logs, ZERO, 'Tail', fail)).rejects.toBe(defect)
+    disk.spoil(at(FIRST))
+    expect(await replay(ZERO, 'Tail')).toMatchObject({ failure: { code: 'EIO' }, ends: [] })
+    disk.refuse('open', FIRST, 'EMFILE')
+    expect(await errorOf(replay(ZERO, 'Tail'))).toMatchObject({ code: 'EMFILE' })
+  })
+
   test('accepts a lost sector only within one batch and one record of the end', async () => {
     const syncBytes = 100
     const content = Buffer.alloc(log(1, 1, 1).length + syncBytes + MAXIMUM_LOG_PAYLOAD).fill(1, log(1, 1, 3).length)

@@ -247,6 +247,21 @@ describe('the writer of a running server', () => {
     expect([await hasProblemWith(HEAD + lines(1, 2)), events]).toEqual([false, []])
   })
 
+  it('ignores a hand-written file that is briefly missing', async () => {
+    const { disk, events, pollAfter, writer } = await start(HEAD)
+    await writer.write(TWO)
+    await disk.remove(ZOO_CFG)
+    await pollAfter(limits.linesCheckMs)
+    expect([writer.statusOf(TWO), events]).toEqual([CURRENT, []])
+  })
+
+  it('leaves a hand-written file without server lines alone, and warns', async () => {
+    const { edit, events, read, writer } = await start(HEAD)
+    edit(HEAD)
+    await writer.write(THREE)
+    expect([read(), events]).toEqual([HEAD, ['configuration.unwritten']])
+  })
+
   it('warns if a change overwrites an edit of a hand-written file', async () => {
     const { edit, events, writer } = await start(HEAD)
     edit(HEAD + lines(1, 2, 4))

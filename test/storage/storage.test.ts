@@ -2,6 +2,8 @@
 import * as fs from 'node:fs'
 import * as path from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { fromBase } from '../../src/core/history.js'
+import { initial } from '../../src/core/peer.js'
 import { toArray } from '../../src/core/sequence.js'
 import * as Zxids from '../../src/core/zxid.js'
 import * as Databases from '../../src/service/database.js'
@@ -9,7 +11,10 @@ import { nodeHost } from '../../src/shell/node/host.js'
 import { filesOf } from '../../src/storage/names.js'
 import type { StorageOptions } from '../../src/storage/storage.js'
 import { itemsOf } from '../../src/service/snapshot.js'
+import type { Transaction } from '../../src/service/transaction.js'
+import { adler32 } from '../../src/wire/log.js'
 import { encodeSnapshotFile } from '../../src/wire/snapshot-file.js'
+import { configOf } from '../server/ensemble.js'
 import { recordsOf, writeLog } from '../support/log-files.js'
 import { messageWith } from '../support/messages.js'
 import type { LoggedLine, Opened } from './support/harness.js'
@@ -330,6 +335,37 @@ describe('snapshots', () => {
     }
   })
 
+  /** Returns a snapshot of the empty tree at 1:4, in Apache ZooKeeper's format. */
+  const snapshotWith = (digest = Databases.digestOf(Databases.empty), items = itemsOf(Databases.empty)): Buffer =>
+    Buffer.concat([...encodeSnapshotFile(items, { zxid: Zxids.zxid(1, 4), digest }, Zxids.zxid(1, 4))])
+
+  /** Appends an unknown trailer, and a checksum that is wrong by `error`. */
+  const withTrailer = (error: number): Buffer => {
+    const content = Buffer.concat([snapshotWith(), Buffer.from('later')])
+    const seal = Buffer.from('0000000000000000000000012f', 'hex')
+    seal.writeUInt32BE(adler32(content) + error, 4)
+    return Buffer.concat([content, seal])
+  }
+
+  test.each<[string, () => Buffer, unknown, readonly string[]]>([
+    ['loads a snapshot with a matching digest', snapshotWith, '1:4', []],
+    ['loads a snapshot with a wrong digest, and warns', () => snapshotWith(7n), '1:4', ['snapshot.differs']],
+    ['refuses an intact snapshot with an unknown layout', () => withTrailer(0), 'newer-format', []],
+    ['skips an unknown layout with a wrong checksum', () => withTrailer(1), '0:0', ['snapshot.unusable']],
+    ['skips an intact snapshot without a root', () => snapshotWith(7n, []), '0:0', ['snapshot.unusable']],
+  ])('recovery %s', async (_, content, result, events) => {
+    const first = await open()
+    await first.append(entries(1, 1, 4))
+    first.storage.saveSnapshot(Zxids.zxid(1, 4), databaseAt(Zxids.zxid(1, 4)))
+    await untilTrue('the snapshot is written', () => first.storage.statistics.snapshots === 1)
+    await close(first)
+    fs.writeFileSync(path.join(version2(), 'snapshot.100000004'), content())
+    const error = await refusal()
+    const base = opened[0] && Zxids.show(opened[0].recovered.durable.base)
+    expect(error?.kind === 'Refused' ? error.label : base).toBe(result)
+    expect(lines.map(([, , event]) => event).filter((event) => event.startsWith('snapshot.'))).toEqual(events)
+  })
+
   test('recovery reports damage if no snapshot is valid', async () => {
     await close(await open())
     fs.writeFileSync(path.join(version2(), 'snapshot.0'), 'nonsense')
@@ -345,6 +381,18 @@ describe('snapshots', () => {
     fs.writeFileSync(file, flipped(fs.readFileSync(file), 8 * 60))
     expect((await open()).recovered.durable).toMatchObject({ base: Zxids.ZERO, loss: { kind: 'Unknown' } })
   })
+})
+
+test('matches a core only if both epochs and the last zxid are the same', async () => {
+  const { append, persist, storage } = await open()
+  await persist({ kind: 'AcceptedEpoch', epoch: 1 })
+  await persist({ kind: 'CurrentEpoch', epoch: 1 })
+  await append(entries(1, 1, 3))
+  await persist({ kind: 'AcceptedEpoch', epoch: 2 })
+  const blank = initial<Transaction>(configOf({ participants: 1 }, 1).core)
+  const matches = (acceptedEpoch: number, currentEpoch: number, counter: number): boolean =>
+    storage.matches({ ...blank, acceptedEpoch, currentEpoch, history: fromBase(Zxids.zxid(1, counter)) })
+  expect([matches(2, 1, 3), matches(1, 1, 3), matches(2, 2, 3), matches(2, 1, 2)]).toEqual([true, false, false, false])
 })
 
 describe('openStorage', () => {

@@ -5,6 +5,7 @@ import { zxid } from '../../../src/core/zxid.js'
 import { withFile } from '../../../src/storage/file-operations.js'
 import { type Disk, diskOf } from '../../../src/storage/inspection/disk.js'
 import { withFrozenFiles } from '../../../src/storage/inspection/frozen-disk.js'
+import { FrozenFile } from '../../../src/storage/inspection/frozen-file.js'
 import { BLANK, encodeSuperblock } from '../../../src/storage/superblock.js'
 import { LOG_HEADER_SIZE } from '../../../src/wire/log.js'
 import { hostLimits } from '../../support/limits.js'
@@ -116,6 +117,17 @@ it.each<[string, (disk: SimulatedDisk) => unknown, string]>([
   const { disk, freeze, newest } = await start()
   damage(disk)
   expect(await freeze((frozen) => errorOf(contentOf(frozen, newest)))).toMatchObject({ code })
+})
+
+it.each<[string, (disk: SimulatedDisk) => unknown, object]>([
+  ['a bad sector', (disk) => disk.spoil(at(NEWEST)), { error: { code: 'EIO' } }],
+  ['a truncation', (disk) => withFile(disk, at(NEWEST), (file) => file.truncate(ONE.length)), { name: 'Error' }],
+])('does not take %s for a record that is being written', async (_, change, error) => {
+  const { disk, newest } = await start(TWO)
+  const log = new FrozenFile(await disk.open(newest, 'update'), TWO.length)
+  await change(disk)
+  const reader = diskOf({ files: { ...disk, openForReading: vi.fn() }, limits: hostLimits })
+  await expect(log.completeLastRecord(reader)).rejects.toMatchObject(error)
 })
 
 /** The data of its second record contains a valid record, so that a prefix looks like damage. */
