@@ -23,7 +23,7 @@ import { temporaryDirectory } from '../support/ensemble.js'
 import { hostLimits } from '../support/limits.js'
 import { RawConnection } from '../support/raw.js'
 import { endTurns, useFakeClock } from '../transport/fake-socket.js'
-import { configurationIn, startTestServer } from './support.js'
+import { configurationIn, hostWithoutExtras, nodeExtras, startTestServer } from './support.js'
 
 /** Starts a standalone server on which the test can perform effects, and whose events it sees. */
 const start = async (changes: Partial<StartConfiguration> = {}, disk = makeDisk()) => {
@@ -119,7 +119,7 @@ describe('a start', () => {
         return { ...driver, step }
       },
       extras: {
-        ...(nodeHost.extras ?? expect.unreachable()),
+        ...(nodeExtras ?? expect.unreachable()),
         openHttpPorts: async () => {
           reach('http')
           return { ports: {}, statusAddress: undefined, stop: () => void seen.push('close http') }
@@ -149,9 +149,7 @@ describe('a start', () => {
 
   it('is refused if the host lacks a configured feature', async () => {
     const configuration = { ...configurationIn(temporaryDirectory()), auditFile: join(temporaryDirectory(), 'audit') }
-    expect(await startServer({ ...nodeHost, extras: undefined }, configuration, silentLog)).toEqual(
-      left(exitCode.misconfigured),
-    )
+    expect(await startServer(hostWithoutExtras, configuration, silentLog)).toEqual(left(exitCode.misconfigured))
   })
 })
 

@@ -8,7 +8,6 @@ import { makeLoopTurn } from '../../src/host/runtime/loop-turn.js'
 import type { Packet } from '../../src/server/packet.js'
 import { initial } from '../../src/server/server.js'
 import { engineConfigOf } from '../../src/shell/engine-config.js'
-import { nodeHost } from '../../src/shell/node/host.js'
 import { makePorts } from '../../src/shell/ports.js'
 import { encodePacket } from '../../src/wire/quorum.js'
 import { view } from '../admin/view.js'
@@ -16,7 +15,7 @@ import { hostLimits, NEVER_MS } from '../support/limits.js'
 import { endTurns, FakeSocket, fakeTransport, useFakeClock } from '../transport/fake-socket.js'
 import { recordingLog } from '../transport/support.js'
 import { encoded } from '../wire/support.js'
-import { configurationIn, withObserver } from './support.js'
+import { configurationIn, hostWithoutExtras, withObserver } from './support.js'
 
 const PEER = 9
 const INFO: Packet = { type: 'FOLLOWERINFO', role: 'observer', acceptedEpoch: 0, configurationVersion: ZERO }
@@ -30,7 +29,7 @@ const start = (changes: Partial<StartConfiguration>) => {
   const { lastDialled, transport } = fakeTransport()
   // The window of a quorum connection holds one packet.
   const limits = { ...hostLimits, unpacedBytes: 2, backlogBytes: 8 }
-  const host = { ...nodeHost, extras: undefined, limits, dial: transport.dial, lookup: async (ip: string) => [ip] }
+  const host = { ...hostWithoutExtras, limits, dial: transport.dial, lookup: async (ip: string) => [ip] }
   const configuration = { ...configurationIn('/data'), ensemble: withObserver, ...changes }
   const config = engineConfigOf(host, configuration, 0)
   const [backlog, events, state] = [new Backlog(1), new Array<string>(), { current: initial(config) }]

@@ -88,6 +88,16 @@ it.each([
   expect(logged).toEqual(events)
 })
 
+it.each([
+  [true, 'zab member add'],
+  [false, 'reconfig -add'],
+])('names the command that moves a member if zab init has written zoo.cfg: %s', (isGenerated, command) => {
+  const [warn, members] = [vi.fn(), listed(2).members.map((member) => ({ ...member, host: 'other' }))]
+  const configuration = { ...configurationIn('/d'), ensemble: listed(1, 2), isGenerated }
+  warnAboutAddresses(configuration, { ...listed(2), members }, { warn })
+  expect(warn.mock.calls).toEqual([[expect.stringContaining(command), 'configuration.address']])
+})
+
 it.each([0, 1, 2])('warns only if some members lack a client address (%i of 2 have one)', (count) => {
   const warn = vi.fn()
   const clientAddress = { host: 'host', port: 2181 }

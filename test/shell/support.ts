@@ -51,6 +51,9 @@ export const configurationIn = (directory: string): StartConfiguration => ({
   adminServer: undefined,
 })
 
+/** The optional features of the host on Node, and that host without them. */
+export const { extras: nodeExtras, ...hostWithoutExtras } = nodeHost
+
 /** Starts a server and waits until it is the leader. */
 export const startTestServer = async (
   changes: Partial<StartConfiguration> = {},

@@ -291,6 +291,7 @@ describe('the table of cases', () => {
     ['damaged', 'an invalid superblock and no data', [...blank(), put('superblock', '')], {}],
     ['damaged', 'only an adopted epoch', blank({ acceptedEpoch: 1, currentEpoch: 1 }), {}],
     ['damaged', 'a recorded loss and higher epoch files', [record({ standing: 'Damaged' }), ...idleApache], {}],
+    ['changed-voters', 'a standalone trial with a damaged log', [remove(NEWER), fill(OLDER, 7, 16, 40), tried], named],
     ['empty', 'a wiped sole voter', [wipe], voters(1)],
     ['newer-format', 'a record with a valid checksum and an unknown layout', [unknownRecord], {}],
     ['damaged', 'a loss that an earlier release has recorded', [asApache, put('incomplete', '')], {}],
