@@ -87,6 +87,19 @@ describe('admin commands', () => {
     expect(run('observers')).toMatchObject({ synced_observers: 1, observers: [{ sid: 4, queued_packets_size: 64 }] })
   })
 
+  it("show a follower's own addresses, and the sizes of proposals only on the leader", () => {
+    const following: AdminView = {
+      ...view,
+      own: { ...view.own, id: 2 },
+      metrics: { ...view.metrics, mode: 'follower' },
+      state: { ...view.state, service: { kind: 'Follower', leader: 1, epoch: 5 } },
+    }
+    expect(JSON.stringify(run('zabstate', following))).toMatch(/zoo2:2888.*zoo2:3888/)
+    const sizes = { last_buffer_size: 55, min_buffer_size: 48, max_buffer_size: 89 }
+    expect(run('srvr')).toMatchObject({ proposal_stats: sizes })
+    expect(run('srvr', following)).not.toHaveProperty('proposal_stats')
+  })
+
   it('describe the settings and the voters with the names of Apache ZooKeeper', () => {
     expect(run('conf')).toMatchObject({ client_port: 2181, data_log_dir: null, server_id: null })
     expect(run('dirs')).toEqual({ datadir_size: 4096, logdir_size: 65_552 })

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { FAMILIES, metricsText } from '../../src/admin/prometheus.js'
 import type { ScrapeData } from '../../src/admin/prometheus.js'
-import { Histogram } from '../../src/admin/meter.js'
+import { Histogram, Meter } from '../../src/admin/meter.js'
 import { meterOf, view } from './view.js'
 
 const delays = new Histogram([10, 100])
@@ -83,11 +83,40 @@ describe('metrics', () => {
       ['serving', 'synced', 'quorum', 'data', 'disk'].map((check) => `zab_ready{check="${check}"} 1`),
     )
     expect(linesOf('zab_lag_transactions').slice(1)).toEqual(['zab_lag_transactions{server="2"} 2'])
-    expect(
-      linesOf('zab_queue_bytes')
-        .slice(1)
-        .map((line) => line.split(' ')[1]),
-    ).toEqual(['7', '900', '128', '0'])
+    expect(linesOf('zab_queue_bytes').slice(1)).toEqual(
+      Object.entries({ client_input: 7, client_output: 900, learner_output: 128, disk: 0 }).map(
+        ([queue, bytes]) => `zab_queue_bytes{queue="${queue}"} ${bytes}`,
+      ),
+    )
+  })
+
+  it('take each figure of the disk, the process and the heap from its own source', () => {
+    const timed = (ms: number): Meter => {
+      const meter = new Meter(0, [10])
+      meter.add(ms)
+      return meter
+    }
+    const disk = { ...view.disk, operationAgeMs: 250, syncTimes: timed(1000), snapshotTimes: timed(2000) }
+    const [protocol, state] = [
+      { ...view.protocol, commitTimes: timed(3000) },
+      { ...view.state, deferredBytes: 9 },
+    ]
+    const lines = metricsText({ ...scraped, view: { ...scraped.view, disk, protocol, state } }).split('\n')
+    const expected = {
+      zab_disk_operation_age_seconds: 0.25,
+      zab_fsync_seconds_sum: 1,
+      zab_snapshot_seconds_sum: 2,
+      zab_commit_seconds_sum: 3,
+      zab_event_loop_delay_seconds_count: 3,
+      zab_gc_pause_seconds_count: 0,
+      zab_heap_limit_bytes: 2,
+      zab_heap_used_bytes: 1,
+      zab_deferred_bytes: 9,
+      zab_tree_bytes: state.database.tree.footprint.bytes,
+      process_resident_memory_bytes: 4,
+      process_cpu_seconds_total: 1.5,
+    }
+    for (const [name, value] of Object.entries(expected)) expect(lines).toContain(`${name} ${value}`)
   })
 
   it('are omitted if they do not apply, and are NaN for quantiles without samples', () => {

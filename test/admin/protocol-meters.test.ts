@@ -100,6 +100,8 @@ it('counts packets received from the leader', () => {
   const { meters, at } = setup()
   const packet = { type: 'COMMIT', zxid: zxid(2, 1) } as const
   at(1000, 'Following', FOLLOWER, zxid(2, 0), { kind: 'Received', from: 2, side: 'leader', packet })
-  expect(meters.received).toEqual({ PROPOSAL: 0, COMMIT: 1, REVALIDATE: 0 })
+  for (const other of [{ type: 'UPTODATE' }, { type: 'REVALIDATE', sessionId: 1n, timeoutMs: 1 }] as const)
+    at(1000, 'Following', FOLLOWER, zxid(2, 1), { kind: 'Received', from: 2, side: 'leader', packet: other })
+  expect(meters.received).toEqual({ PROPOSAL: 0, COMMIT: 1, REVALIDATE: 1 })
   expect(meters.committedAsLeader).toBe(0)
 })

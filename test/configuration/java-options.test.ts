@@ -38,7 +38,10 @@ it('prefers zoo.cfg to JVMFLAGS, and that to SERVER_JVMFLAGS', () => {
 })
 
 it("interprets quotation marks only in Java's own variables", () => {
-  expect(read({ JAVA_TOOL_OPTIONS: '-Dzookeeper.superUser="a b"' })).toHaveProperty('right.settings.superUser', 'a b')
+  for (const quoted of ['"a b"', "'a b'", "a' 'b"]) {
+    const JAVA_TOOL_OPTIONS = `-Dzookeeper.superUser=${quoted} -Xmx1g`
+    expect(read({ JAVA_TOOL_OPTIONS })).toHaveProperty('right.settings.superUser', 'a b')
+  }
   expect(read({ JVMFLAGS: '-Dzookeeper.superUser=a"b"=' })).toHaveProperty('right.settings.superUser', 'a"b"=')
 })
 

@@ -48,7 +48,8 @@ it('checks the encoding of every value unless the caller ignores its key', () =>
 
 it('refuses a backslash that swallows the next setting, but not one that continues a value', () => {
   const errorsFor = (next: string) => errorsIn(parsePropertiesFile(`dataDir=C:\\zk\\\n${next}\n`, 'file'))
-  expect(errorsFor('server.3=c:1:2')).toEqual([problem('Malformed file:1 dataDir', 'server.3')])
+  for (const next of ['server.3=c:1:2', '  server.3 = c:1:2'])
+    expect(errorsFor(next)).toEqual([problem('Malformed file:1 dataDir', 'server.3')])
   expect(errorsFor('  OU=data')).toEqual([])
 })
 
