@@ -1,6 +1,6 @@
 # One server, configured by the environment variables of ZooKeeper's official image. See docs/containers.md.
 #
-# The base image must be one of Node's Debian images, with Node 20.19+, 22.13+ or 24+.
+# The base image must be one of Node's Debian images, with Node 26 or later.
 ARG BASE=node:26-slim
 FROM ${BASE}
 

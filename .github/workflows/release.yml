@@ -27,10 +27,9 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # The gate builds and tests the package with this version.
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - name: Check the settings
         env:
           IMAGE: ${{ vars.IMAGE }}
@@ -60,10 +59,9 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: release
-      # Trusted publishing needs a newer npm than that of Node 20.
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |

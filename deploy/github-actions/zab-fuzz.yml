@@ -44,7 +44,7 @@ jobs:
           ref: ${{ vars.ZAB_REF }}
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci --ignore-scripts
       - run: npm run -s build

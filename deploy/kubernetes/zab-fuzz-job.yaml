@@ -8,7 +8,7 @@
 #
 # The image must contain a built checkout of this project, or of your fork, at /zab:
 #
-#   FROM node:24-slim
+#   FROM node:26-slim
 #   WORKDIR /zab
 #   COPY . .
 #   RUN npm ci --ignore-scripts && npm run -s build && chown -R node /zab

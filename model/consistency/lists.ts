@@ -16,13 +16,6 @@ export const firstIndex = <A>(elements: readonly A[], predicate: (element: A) =>
   return low
 }
 
-/** Groups elements by key and preserves their order. */
-export const groupBy = <K, A>(elements: readonly A[], keyOf: (element: A) => K): ReadonlyMap<K, readonly A[]> => {
-  const groups = new Map<K, A[]>()
-  for (const element of elements) append(groups, keyOf(element), element)
-  return groups
-}
-
 /** Appends an element to the list under `key`, creating the list if needed. */
 export const append = <K, A>(lists: Map<K, A[]>, key: K, element: A): void => {
   const list = lists.get(key)

@@ -2,7 +2,6 @@
  * Groups the findings of all scenarios by their probable cause. The id of a finding depends only on its own scenario,
  * so it does not change with the selection of scenarios.
  */
-import { groupBy } from '../../model/consistency/lists.js'
 import { compare } from './compare.js'
 import { evidenceOf } from './evidence.js'
 import type { Finding } from './finding.js'
@@ -19,7 +18,7 @@ interface Located extends Finding {
 
 /** Returns one difference per cause. */
 export const differencesIn = (transcripts: readonly Transcript[]): readonly Difference[] =>
-  [...groupBy(transcripts.flatMap(findingsIn), idOf)].flatMap(([id, group]) => describe(id, group))
+  [...Map.groupBy(transcripts.flatMap(findingsIn), idOf)].flatMap(([id, group]) => describe(id, group))
 
 /** Counts the scenarios in which a difference leaves later requests without a comparison. */
 export const cutShortIn = (transcripts: readonly Transcript[]): readonly NotChecked[] => {
@@ -36,7 +35,7 @@ export const cutShortIn = (transcripts: readonly Transcript[]): readonly NotChec
 
 /** Merges the differences that have the same id. The first one provides the example. */
 export const mergeDifferences = (differences: readonly Difference[]): readonly Difference[] =>
-  [...groupBy(differences, ({ id }) => id).values()].flatMap((group) =>
+  [...Map.groupBy(differences, ({ id }) => id).values()].flatMap((group) =>
     group.slice(0, 1).map((first) => ({
       ...first,
       scenarios: [...new Set(group.flatMap(({ scenarios }) => scenarios))],

@@ -5,7 +5,6 @@
  * stat fields, watches or syncs. The part whose presence makes a view fail names the cause.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { groupBy } from '../../model/consistency/lists.js'
 import { checkParsedHistory } from '../history/checker.js'
 import type { HistoryEvent, ViolationEvent, ViolationKind } from '../history/event.js'
 import { createParsedHistory, readText } from '../history/reader.js'
@@ -117,7 +116,7 @@ const statedViolations = (source: string, events: readonly HistoryEvent[]): read
   // The text of an unexpected error ends with the name of the error.
   const nameOf = ({ kind, text }: ViolationEvent): string =>
     kind === 'unexpected-error' ? `${kind}/${text.slice(text.lastIndexOf(' ') + 1)}` : kind
-  return [...groupBy(stated, nameOf)].flatMap(([name, [first]]) => {
+  return [...Map.groupBy(stated, nameOf)].flatMap(([name, [first]]) => {
     const verdict = check(source, events, (event) =>
       event.event !== 'violation' || event === first ? event : undefined,
     )

@@ -31,7 +31,7 @@ export async function* linesOf(file: string, maxBytes = MAX_LINE_BYTES): AsyncGe
     return lines
   }
   for await (const chunk of chunksOf(file))
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const part = chunk.subarray(start, chunk.indexOf(LINE_FEED, start) + 1 || chunk.length)
       start += part.length
       length += part.length

@@ -70,7 +70,7 @@ const MAX_PACE = 12
 export const checkFuzzyReplay = (host: ReplayHost, committed: readonly Entry<Transaction>[]): void => {
   const moments = momentsOf(committed)
   // A short history has few distinct snapshots.
-  for (let znodes = 0; znodes < Math.min(ZNODES_PER_RUN, 10 * moments.length); ) {
+  for (let znodes = 0; znodes < Math.min(ZNODES_PER_RUN, 10 * moments.length);) {
     const [first, ...later] = moments.slice(host.random.below(moments.length))
     if (first === undefined) return
     checkSnapshot(host, committed, first, later)

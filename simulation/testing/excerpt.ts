@@ -2,7 +2,6 @@
  * Chooses the steps that the report of a long run shows. No rule can know which step caused a failure, so this one omits
  * repetition first: a step that differs from all others stays.
  */
-import { groupBy } from '../../model/consistency/lists.js'
 import { withoutNumbers } from './phases.js'
 import type { Committed } from './servers.js'
 import type { TimelineEntry } from './timeline.js'
@@ -21,7 +20,7 @@ export const excerptOf = (
   failure: string,
 ): readonly TimelineEntry[] => {
   if (steps.length <= MAX_STEPS) return steps
-  const byClient = groupBy(steps, ({ client }) => client)
+  const byClient = Map.groupBy(steps, ({ client }) => client)
   const lost = steps.filter(({ state }) => state.kind === 'lost' || state.kind === 'dropped')
   const applied = steps.filter((step) => hasSucceeded(resultOf(step, committed.results)))
   const withContext = (step: TimelineEntry): readonly TimelineEntry[] => {
@@ -50,7 +49,7 @@ const namedIn = (failure: string, steps: readonly TimelineEntry[]): readonly Tim
   const related = steps.filter(({ text, state }) =>
     pathsIn(`${text} ${state.kind === 'answered' ? state.result : ''}`).some((path) => named.has(path)),
   )
-  return [...groupBy(related, isWrite).values()].flatMap((group) => group.slice(-MAX_PER_KIND))
+  return [...Map.groupBy(related, isWrite).values()].flatMap((group) => group.slice(-MAX_PER_KIND))
 }
 
 const isWrite = ({ key }: TimelineEntry): boolean => key !== undefined
@@ -72,7 +71,7 @@ const distinctIn = (steps: readonly TimelineEntry[]): readonly TimelineEntry[] =
   })
   const rankOf = (step: TimelineEntry): number =>
     isWrite(step) ? Number(step.state.kind === 'answered' && step.state.error === 'OK') : 2
-  return [...groupBy(described, ({ traits }) => traits[0]).values()]
+  return [...Map.groupBy(described, ({ traits }) => traits[0]).values()]
     .flatMap((group) => endsOf(group, 1))
     .toSorted((one, other) => rankOf(one) - rankOf(other))
     .slice(0, MAX_STEPS)
@@ -80,7 +79,7 @@ const distinctIn = (steps: readonly TimelineEntry[]): readonly TimelineEntry[] =
 
 /** Splits a group by one trait after the other, until that would tell apart the items of a list, such as users' names. */
 const endsOf = (group: readonly Described[], level: number): readonly TimelineEntry[] => {
-  const parts = [...groupBy(group, ({ traits }) => traits[level]).values()]
+  const parts = [...Map.groupBy(group, ({ traits }) => traits[level]).values()]
   if (parts.length <= MAX_PER_KIND && group.some(({ traits }) => level < traits.length))
     return parts.flatMap((part) => endsOf(part, level + 1))
   return group.filter((_, index) => index === 0 || index === group.length - 1).map(({ step }) => step)

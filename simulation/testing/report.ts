@@ -8,7 +8,6 @@ import type { SessionId } from '../../src/service/session.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Node } from '../../src/service/tree.js'
 import { find, statOf, subtree } from '../../src/service/tree.js'
-import { groupBy } from '../../model/consistency/lists.js'
 import { diagnose } from './diagnosis.js'
 import { excerptOf } from './excerpt.js'
 import type { ImmediateFault } from './fault.js'
@@ -129,7 +128,7 @@ const linesOf = (shown: readonly TimelineEntry[], committed: Committed): readonl
 /** Says which faults took effect, and which still wait. */
 const faultLines = ({ injector }: Simulation): readonly string[] => {
   const line = (heading: string, faults: readonly ImmediateFault[]): string => {
-    const counts = [...groupBy(faults, ({ kind }) => kind)].map(([kind, { length }]) => `${length} ${kind}`)
+    const counts = [...Map.groupBy(faults, ({ kind }) => kind)].map(([kind, { length }]) => `${length} ${kind}`)
     return `${heading} ${(faults.length <= MAX_FAULTS ? faults.map(showFault) : counts).join(', ') || 'none'}`
   }
   // The random faults of `--chaos`, which have `onDue`, always include some that have not started.

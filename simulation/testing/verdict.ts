@@ -23,9 +23,7 @@ export interface RunViolation {
 
 /** The result of checking a run. Only `Consistent` is a pass. `Inconclusive` gives its reason in `why`. */
 export type RunVerdict =
-  | { readonly kind: 'Consistent' }
-  | RunViolation
-  | { readonly kind: 'Inconclusive'; readonly why: string }
+  { readonly kind: 'Consistent' } | RunViolation | { readonly kind: 'Inconclusive'; readonly why: string }
 
 /** Replaces the checker's records with text, because their zxids and session ids do not suit an application. */
 export const runVerdictOf = (verdict: Verdict): RunVerdict => {

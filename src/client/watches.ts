@@ -161,7 +161,7 @@ export class WatchTable<A> {
 /** Returns the path and all its ancestors. The path comes from a server, so it may be invalid. */
 const withAncestors = (path: string): readonly string[] => {
   const paths = [path]
-  for (let each = path; each.length > 1; ) {
+  for (let each = path; each.length > 1;) {
     each = watchedParentOf(each)
     paths.push(each)
   }

@@ -19,13 +19,7 @@ import { outcome } from './step.js'
 
 /** The reason why a reconfiguration cannot be proposed. */
 export type ReconfigurationRefusal =
-  | 'Disabled'
-  | 'NotLeading'
-  | 'InProgress'
-  | 'NoOverlap'
-  | 'NotSynchronized'
-  | 'VoterMissing'
-  | 'NoQuorum'
+  'Disabled' | 'NotLeading' | 'InProgress' | 'NoOverlap' | 'NotSynchronized' | 'VoterMissing' | 'NoQuorum'
 
 /** Returns the leader if it can propose the configuration now, or the reason why it cannot (RECFG-1, RECFG-2). */
 export const canReconfigure = <T>(

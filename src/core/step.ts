@@ -32,8 +32,7 @@ export const roleFor = ({ self }: Peer<unknown>, finalVote: FinalVote): Become =
 
 /** The result of a handler, which either remains in role `R` or requests a role change. */
 export type Outcome<T, R extends Role<T> = Role<T>> =
-  | (Step<T, R> & { readonly become?: never })
-  | (Step<T> & { readonly become: Become })
+  (Step<T, R> & { readonly become?: never }) | (Step<T> & { readonly become: Become })
 
 /** A shared empty list. */
 const nothing: readonly never[] = []

@@ -9,7 +9,7 @@ const SHORT_TEXT = 40
 export const utf8Length = (text: string): number => {
   if (text.length <= SHORT_TEXT && isAscii(text)) return text.length
   let length = 0
-  for (let rest = text; rest !== ''; ) {
+  for (let rest = text; rest !== '';) {
     const { read, written } = encoder.encodeInto(rest, scratch)
     length += written
     if (read === rest.length) break

@@ -122,7 +122,7 @@ const scanWindow = (
   onRecord: (record: ScannedRecord) => boolean,
 ): ScannedWindow => {
   const isLast = offset + bytes.length >= size
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const scan = scanRecord(bytes, at, isLast, size)
     if (scan.kind !== 'Record') return { at, scan }
     const { next, payload } = scan

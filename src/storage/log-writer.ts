@@ -57,7 +57,7 @@ export const makeRecordBatch = (): RecordBatch => {
 export const isReadable = (batch: RecordBatch, previous: Zxid, last: Zxid): boolean => {
   const bytes = batch.records()
   let zxid = previous
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const scan = scanRecord(bytes, offset, true, bytes.length)
     if (scan.kind !== 'Record') return false
     const entry = decodeTransaction(scan.payload)

@@ -224,7 +224,7 @@ async function* contentOf(
 ): AsyncGenerator<Uint8Array, void> {
   const sharedBuffer = new Uint8Array(Math.min(limits.transitBytes, size))
   let length = Math.min(FIRST_READ_BYTES, limits.transitBytes)
-  for (let position = 0; position < size; ) {
+  for (let position = 0; position < size;) {
     // The decoder consumes each chunk immediately, so it can reuse one buffer. A decompressor may read ahead and needs
     // new buffers.
     const chunk = compression === 'none' ? sharedBuffer : new Uint8Array(Math.min(length, size - position))

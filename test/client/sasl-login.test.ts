@@ -74,7 +74,7 @@ describe('a client with SASL credentials', () => {
     driver.submit({ op: 'whoAmI' }, 'first')
     driver.wait()
     let state = begin('server')
-    for (let token = receive(session(4000)); token; ) {
+    for (let token = receive(session(4000)); token;) {
       const response = respond(users, state, token)
       if (!isLeft(response)) state = response.right.state
       token = receive(isLeft(response) ? saslReply(null, errorCode.AUTHFAILED) : saslReply(response.right.token))

@@ -15,7 +15,7 @@ it('delivers all data in order after a pause that fills the buffer', async () =>
   let [recorded, received] = [0, 0]
   const firstBytes: number[] = []
   const server = createServer((socket) =>
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       // The first byte of each chunk is its index.
       for (let at = -received % CHUNK; at < chunk.length; at += CHUNK) if (at >= 0) firstBytes.push(chunk[at] ?? 0)
       received += chunk.length

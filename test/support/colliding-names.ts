@@ -40,7 +40,7 @@ const pairFrom = (state: number): readonly [string, string] => {
 
 export const collidingNames = (count: number): readonly string[] => {
   let names: readonly string[] = ['']
-  for (let state = START; names.length < count; ) {
+  for (let state = START; names.length < count;) {
     const [first, second] = pairFrom(state)
     names = names.flatMap((name) => [name + first, name + second])
     state = hashFrom(state, first)

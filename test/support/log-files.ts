@@ -40,7 +40,7 @@ export const recordsOf = (file: string): readonly LocatedRecord[] => recordsIn(r
 /** Returns the records in the content of a log file. */
 export const recordsIn = (bytes: Uint8Array): readonly LocatedRecord[] => {
   const records: LocatedRecord[] = []
-  for (let offset = LOG_HEADER_SIZE; ; ) {
+  for (let offset = LOG_HEADER_SIZE; ;) {
     const scan = scanRecord(bytes, offset, true)
     if (scan.kind !== 'Record') return records
     records.push({ offset, end: scan.next, payload: scan.payload })

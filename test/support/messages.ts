@@ -12,7 +12,7 @@ const standalone = (digits: string): string => String.raw`(?<!\w[.:-]?)${digits}
 
 const patternOf = (value: Value): string => {
   if (value instanceof RegExp) return value.source
-  const literal = String(value).replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+  const literal = RegExp.escape(String(value))
   if (typeof value === 'number') return standalone(literal)
   return `${/^\w/.test(value) ? '\\b' : ''}${literal}${/\w$/.test(value) ? '\\b' : ''}`
 }

@@ -10,9 +10,6 @@ import { ROOT } from './server-process.js'
 /** The previous release, 0.1.0. */
 export const OLDER = 'a9353fb0'
 
-/** npm 10, which comes with Node 20 and 22, rejects the lock file of 0.1.0. */
-const WITH_NPM_11 = ['--yes', '--ignore-scripts', '--prefer-offline', '--package=npm@11.19.1', '--']
-
 const git = (...args: readonly string[]) => spawnSync('git', args, { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 28 })
 
 /** Checks out and builds the version if necessary. Returns its directory, or a Left with an error message. */
@@ -29,7 +26,7 @@ export const buildOlder = (version: string): Either<string, string> => {
   // Several test files may need the same version at once.
   withLock(`${checkout}.lock`, () => existsSync(checkout) || extract(commit, checkout))
   // That version's own script installs its packages, and does nothing if its build is up to date.
-  const built = spawnSync('npx', [...WITH_NPM_11, 'npm', 'run', '-s', 'build'], { cwd: checkout, encoding: 'utf8' })
+  const built = spawnSync('npm', ['run', '-s', 'build'], { cwd: checkout, encoding: 'utf8' })
   return built.status === 0 ? right(checkout) : left(`version ${version} cannot be built: ${built.stderr}`)
 }
 

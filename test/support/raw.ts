@@ -67,7 +67,7 @@ export class RawConnection {
   private readonly waiters = new Set<() => void>()
 
   constructor(readonly socket: Socket) {
-    socket.on('data', (chunk) => this.receive(chunk))
+    socket.on('data', (chunk: Buffer) => this.receive(chunk))
     // The server may reset the connection, which then counts as closed.
     socket.on('error', () => undefined)
     socket.on('close', () => this.close())

@@ -19,8 +19,7 @@ import {
 import { messageWith } from '../support/messages.js'
 
 type Shape =
-  | { readonly kind: 'circle'; readonly radius: number }
-  | { readonly kind: 'line' | 'arrow'; readonly name?: string }
+  { readonly kind: 'circle'; readonly radius: number } | { readonly kind: 'line' | 'arrow'; readonly name?: string }
 
 const shape = taggedUnion<Shape, 'kind'>('a shape', 'kind', {
   circle: { radius: wholeNumber(1, 9) },

@@ -37,7 +37,7 @@ const fileOf = (payloads: readonly Uint8Array[], padding = 0): Uint8Array =>
 /** Returns all payloads and the result that ended the scan. */
 const scanAll = (file: Uint8Array): { payloads: readonly Uint8Array[]; end: unknown; offset: number } => {
   const payloads: Uint8Array[] = []
-  for (let offset = value(decodeLogHeader(file)); ; ) {
+  for (let offset = value(decodeLogHeader(file)); ;) {
     const scan = scanRecord(file, offset, true)
     if (scan.kind !== 'Record') return { payloads, end: scan, offset }
     payloads.push(scan.payload)

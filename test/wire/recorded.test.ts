@@ -196,7 +196,7 @@ describe.each(RECORDINGS)('files of $version', ({ names, read }) => {
     const bytes = read(name)
     const written = encoded((writer) => {
       encodeLogHeader(writer)
-      for (let offset = value(decodeLogHeader(bytes)); ; ) {
+      for (let offset = value(decodeLogHeader(bytes)); ;) {
         const scan = scanRecord(bytes, offset, true)
         if (scan.kind !== 'Record') {
           expect(scan).toEqual({ kind: 'End', reason: 'EndOfFile' })
@@ -233,7 +233,7 @@ describe.each(RECORDINGS)('files of $version', ({ names, read }) => {
       .flatMap((name) => {
         const bytes = read(name)
         const seen: string[] = []
-        for (let offset = 16; ; ) {
+        for (let offset = 16; ;) {
           const scan = scanRecord(bytes, offset, true)
           if (scan.kind !== 'Record') return seen
           seen.push(value(decodeTransaction(scan.payload)).transaction.record.type)

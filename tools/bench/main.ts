@@ -47,7 +47,6 @@ interface Flags {
   readonly curator: boolean
   /** `true` selects all rows. */
   readonly growth?: true | readonly string[]
-  readonly alsoNode?: string
   readonly port: number
   readonly data: string
   readonly json: boolean
@@ -101,7 +100,6 @@ const defineCommand = (): Command =>
         'against',
       ]),
     )
-    .addOption(new Option('--also-node <file>', 'measure growth on this Node executable too').implies({ growth: true }))
     .option('--port <port>', 'use free ports starting from this one', integerBetween(1, 65_000), 24_000)
     .option('--data <directory>', 'store temporary server data in this directory', tmpdir())
     .option('--json', 'print the results as JSON', false)
@@ -174,10 +172,9 @@ const benchPhases = async (flags: Flags, control: Control): Promise<number> => {
 }
 
 /** Prints the table of growth. The exit code is 1 if a row fails or grows too much. */
-const benchGrowth = async ({ alsoNode, data, growth, json, markdown }: Flags, control: Control): Promise<number> => {
+const benchGrowth = async ({ data, growth, json, markdown }: Flags, control: Control): Promise<number> => {
   const filters = typeof growth === 'object' ? growth : ['']
-  const executables = [process.execPath].concat(alsoNode ?? [])
-  const report = await runGrowth({ filters, executables, dataDir: path.resolve(data), ...control })
+  const report = await runGrowth({ filters, dataDir: path.resolve(data), ...control })
   const rendered = renderGrowth(report, describeMachine())
   process.stdout.write(json ? rendered.json : rendered[markdown ? 'markdown' : 'text'])
   const problems = problemsOf(report)

@@ -37,15 +37,6 @@ const EXIT_VIOLATED = 1
 const EXIT_USAGE = 2
 
 /**
- * Returns true if this Node version satisfies `engines` in package.json. The server needs a version in which
- * `require()` can load ES modules.
- */
-export const isSupported = (version) => {
-  const [major, minor] = version.replace(/^v/, '').split('.').map(Number)
-  return (major === 20 && minor >= 19) || (major === 22 && minor >= 13) || major >= 24
-}
-
-/**
  * Returns the packages that package-lock.json lists but that are not installed at the listed version. `installed` is
  * the content of node_modules/.package-lock.json. Optional packages may be missing, because most are for other
  * platforms. Packages marked as extraneous are ignored, because npm never installs them.
@@ -99,7 +90,7 @@ export const buildReason = (root) => {
 export const withLock = (file, work) => {
   mkdirSync(path.dirname(file), { recursive: true })
   const deadline = Date.now() + LOCK_WAIT_MS
-  for (let hasLogged = false; !tryLock(file); ) {
+  for (let hasLogged = false; !tryLock(file);) {
     const holder = readText(file)
     if (holder !== undefined && !isAlive(Number(holder))) breakLock(file, holder)
     else if (Date.now() > deadline)
@@ -212,7 +203,7 @@ export const removeOrphans = (root, dist) => {
   for (const folder of FOLDERS.filter((name) => existsSync(path.join(dist, name))))
     for (const entry of readdirSync(path.join(dist, folder), { recursive: true, withFileTypes: true })) {
       if (!entry.isFile() || !entry.name.endsWith('.js')) continue
-      const built = path.join(entry.parentPath ?? entry.path, entry.name)
+      const built = path.join(entry.parentPath, entry.name)
       const source = path.join(root, path.relative(dist, built).replace(/\.js$/, '.ts'))
       if (!existsSync(source)) rmSync(built)
     }
@@ -364,18 +355,10 @@ function readJson(file) {
   return text === undefined ? undefined : JSON.parse(text)
 }
 
-/** Returns false when a test imports this file. Node resolves symbolic links in `import.meta.url` but not in argv. */
-const isProgram = () =>
-  process.argv[1] !== undefined &&
-  existsSync(process.argv[1]) &&
-  realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)
-
-if (isProgram()) {
-  if (isSupported(process.version)) await main(process.argv.slice(2))
-  else {
-    fail(
-      `Node ${process.version} is not supported. Install 20.19+, 22.13+ or 24+ (https://nodejs.org/en/download)`,
-      EXIT_USAGE,
-    )
-  }
-}
+// The version comes first, because old ones lack `import.meta.main`.
+if (Number.parseInt(process.versions.node, 10) < 26)
+  fail(
+    `Node ${process.versions.node} is not supported. Install 26 or later (https://nodejs.org/en/download)`,
+    EXIT_USAGE,
+  )
+else if (import.meta.main) await main(process.argv.slice(2))

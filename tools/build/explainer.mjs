@@ -9,7 +9,7 @@ import { build } from 'vite'
 const root = path.resolve(import.meta.dirname, '../..')
 const page = path.join(root, 'tools/explainer/page')
 
-/** Node 20 cannot import TypeScript. The compiler has already run. */
+/** The sources import each other by their compiled names. The compiler has already run. */
 const importCompiled = (file) => import(new URL(`../../dist/${file}`, import.meta.url).href)
 
 const bundleScript = async () => {

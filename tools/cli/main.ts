@@ -36,6 +36,10 @@ ${steps.join('\n')}`
 
 guardStandardStreams()
 
+// npm only warns about `engines`, and a server would otherwise fail when it first needs a newer feature.
+if (Number.parseInt(process.versions.node, 10) < 26)
+  process.exit(reportUsageError(`Node ${process.versions.node} is not supported. Install 26 or later`))
+
 const program = new Command('zab')
   .description('ZooKeeper Atomic Broadcast: a compatible server and verification tools')
   .version('0.2.0')

@@ -2,7 +2,7 @@
 import type { SessionId } from '../../../src/service/session.js'
 import type { CompletedCall, Call, History } from '../history/history.js'
 import { isAbandoned, isCompleted } from '../history/history.js'
-import { firstIndex, groupBy } from '../lists.js'
+import { firstIndex } from '../lists.js'
 import type { Verdict } from '../verdict.js'
 import { consistent, violated } from '../verdict.js'
 
@@ -44,7 +44,7 @@ export const connectionsOf = ({
   reconnections,
 }: History): ((session: SessionId, moment: number) => number) | undefined => {
   if (reconnections === undefined) return undefined
-  const moments = groupBy(
+  const moments = Map.groupBy(
     reconnections.toSorted((first, second) => first.at - second.at),
     ({ session }) => session,
   )

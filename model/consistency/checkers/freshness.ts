@@ -10,7 +10,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, requestKey } from '../history/history.js'
-import { firstIndex, groupBy } from '../lists.js'
+import { firstIndex } from '../lists.js'
 import type { Verdict } from '../verdict.js'
 import { all, consistent, violated } from '../verdict.js'
 import { showSync } from './syncs.js'
@@ -40,7 +40,7 @@ const checkLinearizableSyncs = ({ calls, syncs = [] }: History): Verdict => {
 /** A write without a response must take effect before the next response of its session, or never. */
 const checkInterruptedWrites = (history: History): Verdict => {
   const zxidOf = history.commits === undefined ? zxidsFromStats(history) : zxidsFromCommits(history)
-  for (const own of groupBy(history.calls, ({ session }) => session).values()) {
+  for (const own of Map.groupBy(history.calls, ({ session }) => session).values()) {
     let last: { readonly write: Call; readonly zxid: Zxid } | undefined
     for (const call of own.toSorted((one, other) => one.xid - other.xid)) {
       if (last !== undefined && isCompleted(call) && Zxids.isAfter(last.zxid, call.outcome.zxid)) {
@@ -74,7 +74,7 @@ const zxidsFromCommits = ({ calls, commits = [] }: History): Placement => {
 /** If only one call can have created a node, then the node's stat shows the zxid of that call. */
 const zxidsFromStats = ({ calls }: History): Placement => {
   const creations = calls.flatMap((call) => createdPathsOf(call).map((path) => ({ call, path })))
-  const creationsByPath = groupBy(creations, ({ path }) => path)
+  const creationsByPath = Map.groupBy(creations, ({ path }) => path)
   const zxids = new Map<Call, Zxid>()
   for (const { operation, outcome } of calls.filter(isCompleted)) {
     const [creation, other] = ('path' in operation ? creationsByPath.get(operation.path ?? '') : undefined) ?? []

@@ -12,7 +12,7 @@ import { checkable, unknownWrites } from '../history/indeterminate.js'
 import { hasEffect } from '../history/positions.js'
 import { readersByValue } from '../history/reads-from.js'
 import { dataKey, partsOf } from '../history/touches.js'
-import { append, firstIndex, groupBy } from '../lists.js'
+import { append, firstIndex } from '../lists.js'
 import type { Verdict } from '../verdict.js'
 import { all, consistent, violated } from '../verdict.js'
 
@@ -51,7 +51,7 @@ export const checkNotOverwritten = (history: History): Verdict => {
   const possible = periodsByKey(effective, witnessesOf(history, periodsByKey(effective)))
   const [lastToEnd, lastToStart] = [indexBy(possible, 'start', 'end'), indexBy(possible, 'end', 'start')]
   const writes = { possible, lastToEnd, lastToStart }
-  return all([...groupBy(answered, ({ session }) => session).values()].map((calls) => checkSession(writes, calls)))
+  return all([...Map.groupBy(answered, ({ session }) => session).values()].map((calls) => checkSession(writes, calls)))
 }
 
 /** Checks the calls of one session, in request order. */

@@ -4,7 +4,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { showSessionId } from '../../../src/service/session.js'
 import type { CompletedCall, History, Sync } from '../history/history.js'
 import { isCompleted } from '../history/history.js'
-import { firstIndex, groupBy } from '../lists.js'
+import { firstIndex } from '../lists.js'
 import type { PlacedWrite } from '../history/positions.js'
 import { writesInOrder } from '../history/positions.js'
 import type { Verdict } from '../verdict.js'
@@ -52,7 +52,7 @@ const checkSyncZxids = (history: History, syncs: readonly Sync[]): Verdict => {
 
 /** Checks that the first response after a sync, in the same session, has a zxid at least as high as the sync's. */
 const checkReadsAfterSync = ({ calls }: History, syncs: readonly Sync[]): Verdict => {
-  const answered = groupBy(
+  const answered = Map.groupBy(
     calls.filter(isCompleted).sort((first, second) => first.xid - second.xid),
     ({ session }) => session,
   )

@@ -12,7 +12,7 @@ import { expiries, unknownWrites } from '../history/indeterminate.js'
 import type { Position } from '../history/observations.js'
 import { firstPositionReaching, observationsOf, positionsOf } from '../history/observations.js'
 import { canSetField, keysTouchedByClose, touchedKeys } from '../history/touches.js'
-import { firstIndex, groupBy } from '../lists.js'
+import { firstIndex } from '../lists.js'
 import type { Verdict, Violation } from '../verdict.js'
 import { all, consistent, violated } from '../verdict.js'
 import type { Changes, NodeChange } from './changes.js'
@@ -33,11 +33,11 @@ export const checkWatches = (history: History): Verdict => {
   const paired = watchSpansOf(history, {
     persistentEvents: new Set(persistent.flatMap(({ explained }) => [...explained])),
   })
-  const reconnections = groupBy(
+  const reconnections = Map.groupBy(
     (history.reconnections ?? []).toSorted((one, other) => one.at - other.at),
     ({ session }) => session,
   )
-  const oneShot = [...groupBy(paired.spans, ({ read }) => read.session)].map(([session, spans]) => {
+  const oneShot = [...Map.groupBy(paired.spans, ({ read }) => read.session)].map(([session, spans]) => {
     const positions = positionsOf(observations.get(session) ?? [])
     const responses = positions.filter(({ call }) => call !== undefined)
     return checkSession(

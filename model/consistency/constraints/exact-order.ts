@@ -7,7 +7,7 @@ import { checkable } from '../history/indeterminate.js'
 import { partitionHistory } from '../history/partitions.js'
 import type { Windows } from '../history/windows.js'
 import { windowsOf } from '../history/windows.js'
-import { firstIndex, groupBy } from '../lists.js'
+import { firstIndex } from '../lists.js'
 import { mismatch } from '../mismatch.js'
 import type { Constraint } from '../search/constraint.js'
 import type { ExactZxids } from '../search/exact-zxids.js'
@@ -67,7 +67,7 @@ const expiryConstraint = (
   responses: readonly CompletedCall[],
   windows: Windows,
 ): Constraint => {
-  const dueAt = groupBy(ends, ({ session }): Call | undefined => {
+  const dueAt = Map.groupBy(ends, ({ session }): Call | undefined => {
     const before = windows.get(session)?.before
     return before && responses[firstIndex(responses, ({ outcome }) => !Zxids.isBefore(outcome.zxid, before))]
   })

@@ -12,14 +12,14 @@ import { checkable } from '../history/indeterminate.js'
 import { hasEffect } from '../history/positions.js'
 import { isPlainSetIn, readersByValue } from '../history/reads-from.js'
 import { dataKey, namedPathsOf, partsOf, writtenDataKeys } from '../history/touches.js'
-import { append, groupBy } from '../lists.js'
+import { append } from '../lists.js'
 import type { Constraint } from '../search/constraint.js'
 
 /** Lets a write replace a value or version that cannot recur only after all responses that show it. */
 export const readersFirst = (history: History): Constraint => {
   const readers = readersByValue(history)
   const effective = history.calls.filter(hasEffect)
-  const writers = groupBy(
+  const writers = Map.groupBy(
     effective.flatMap(({ operation }) => writtenDataKeys(operation)),
     (value) => value,
   )
@@ -104,7 +104,7 @@ export const oldestFirst = (history: History): Constraint => {
       namedPathsOf(call),
       writtenDataKeys(call.operation).filter((value) => readers.has(value)),
     ])
-  const groups = [...groupBy(openWritesOf(history), effectOf).values()]
+  const groups = [...Map.groupBy(openWritesOf(history), effectOf).values()]
   const successors = new Map(groups.flatMap((group) => group.map((call, index) => [call, group[index + 1]])))
   const waiting = new Set(successors.values())
   return {

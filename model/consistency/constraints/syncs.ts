@@ -11,7 +11,7 @@ import type { CompletedCall, Call, History, Sync } from '../history/history.js'
 import { isWrite } from '../history/history.js'
 import { checkable } from '../history/indeterminate.js'
 import { hasEffect } from '../history/positions.js'
-import { firstIndex, groupBy } from '../lists.js'
+import { firstIndex } from '../lists.js'
 import type { Constraint, Prefix } from '../search/constraint.js'
 import { canReach } from '../search/zxid-order.js'
 
@@ -28,7 +28,7 @@ export type SyncScope = 'every epoch' | 'same epoch'
 export const syncConstraint = (history: History, scope: SyncScope): Constraint => {
   const completed = checkable(history.calls).toSorted((one, other) => one.xid - other.xid)
   const writes = completed.filter(isWrite)
-  const writesBySession = [...groupBy(writes, ({ session }) => session).values()]
+  const writesBySession = [...Map.groupBy(writes, ({ session }) => session).values()]
   const syncedReads = syncsByRead(history, completed)
   const evidence = { connectionAt: connectionsOf(history), firstChanges: firstChangesOf(history, writes) }
   return {
@@ -90,7 +90,7 @@ interface SyncedRead {
 
 /** Maps the first read after each sync to that sync. `completed` must be in xid order. */
 const syncsByRead = ({ syncs = [] }: History, completed: readonly CompletedCall[]): ReadonlyMap<Call, SyncedRead> => {
-  const reads = groupBy(
+  const reads = Map.groupBy(
     completed.filter((call) => !isWrite(call)),
     ({ session }) => session,
   )
@@ -107,7 +107,7 @@ const syncsByRead = ({ syncs = [] }: History, completed: readonly CompletedCall[
 const firstChangesOf = (history: History, writes: readonly CompletedCall[]): ReadonlyMap<Call, Call | undefined> => {
   const connection = connectionsOf(history)
   if (connection === undefined) return new Map()
-  const groups = groupBy(writes, ({ session, outcome }) => `${session} ${connection(session, outcome.returned)}`)
+  const groups = Map.groupBy(writes, ({ session, outcome }) => `${session} ${connection(session, outcome.returned)}`)
   return new Map(
     [...groups.values()].flatMap((own) => {
       const first = own.find(isChange)

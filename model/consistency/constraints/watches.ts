@@ -12,7 +12,6 @@ import type { WatchEventType } from '../../../src/service/response.js'
 import { hashOf } from '../../sequential/tree.js'
 import type { Call } from '../history/history.js'
 import { isWrite } from '../history/history.js'
-import { groupBy } from '../lists.js'
 import type { Constraint, Prefix, ModelStep, UndoLog } from '../search/constraint.js'
 import type { Minimum } from '../search/minimum.js'
 import { makeMinimum } from '../search/minimum.js'
@@ -118,7 +117,7 @@ class WatchStates {
   constructor(spans: readonly WatchSpan[]) {
     this.unexplained = makeMinimum(spans.map(arrivalOf))
     this.waiting = new Set(spans)
-    this.byArrival = groupBy(spans, arrivalOf)
+    this.byArrival = Map.groupBy(spans, arrivalOf)
   }
 
   /** Returns the watch of the first unexplained event, if that event arrived before the given time. */

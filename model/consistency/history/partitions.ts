@@ -8,7 +8,7 @@
 import type { SessionId } from '../../../src/service/session.js'
 import type { Call, History } from './history.js'
 import { isSessionOperation } from './history.js'
-import { append, groupBy } from '../lists.js'
+import { append } from '../lists.js'
 import { makesEphemeral } from './touches.js'
 
 /**
@@ -19,8 +19,8 @@ export const partitionHistory = (history: History): readonly History[] => {
   if (calls.some((call) => keysOf(call).includes('/'))) return [history]
   // The creation and end of a session have no path, so copy them into every partition that the session uses.
   const pathless = calls.filter(({ operation }) => isSessionOperation(operation))
-  const sessionCalls = groupBy(pathless, ({ session }) => session)
-  const sessionEnds = groupBy(ends, ({ session }) => session)
+  const sessionCalls = Map.groupBy(pathless, ({ session }) => session)
+  const sessionEnds = Map.groupBy(ends, ({ session }) => session)
   return independentGroupsOf(history).map((group) => {
     const sessions = [...new Set(group.map(({ session }) => session))]
     return {
@@ -84,7 +84,7 @@ const makeUnionFind = () => {
   const rootOf = (name: string): string => {
     let root = name
     for (let parent = parents.get(root); parent !== undefined; parent = parents.get(root)) root = parent
-    for (let at = name; at !== root; ) {
+    for (let at = name; at !== root;) {
       const next = parents.get(at) ?? root
       parents.set(at, root)
       at = next

@@ -10,7 +10,7 @@ import type { CompletedCall, Call, History } from './history.js'
 import { isWrite } from './history.js'
 import type { Expiry } from './indeterminate.js'
 import { expiries, checkable, unknownWrites } from './indeterminate.js'
-import { firstIndex, groupBy } from '../lists.js'
+import { firstIndex } from '../lists.js'
 
 /** A range of zxids that excludes both bounds. */
 export interface Window {
@@ -29,7 +29,7 @@ export type Windows = ReadonlyMap<Call | SessionId, Window>
 /** Returns the zxid windows of all indeterminate writes and session expiries, in O(n log n) time. */
 export const windowsOf = (history: History): Windows => {
   const responses = checkable(history.calls)
-  const bySession = [...groupBy(responses, ({ session }) => session)]
+  const bySession = [...Map.groupBy(responses, ({ session }) => session)]
   const known: KnownZxids = {
     ofSession: new Map(bySession.map(([session, own]) => [session, requestsOf(own)])),
     returnedBefore: latestReturned(responses),

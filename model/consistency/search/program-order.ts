@@ -7,7 +7,6 @@ import type { PartialResult } from '../../sequential/result.js'
 import type { Operation } from '../../sequential/service.js'
 import type { Call, History } from '../history/history.js'
 import { isCompleted, isWrite } from '../history/history.js'
-import { groupBy } from '../lists.js'
 import type { Expiry } from '../history/indeterminate.js'
 import { expiries, checkable } from '../history/indeterminate.js'
 import { observableWrites } from '../history/reads-from.js'
@@ -33,7 +32,7 @@ export const threadsOf = (history: History): readonly (readonly OrderedOperation
     (first, second) => first.xid - second.xid,
   )
   const ends = new Map(expiries(history).map((expiry) => [expiry.session, expiry]))
-  const bySession = groupBy(calls, ({ session }) => session)
+  const bySession = Map.groupBy(calls, ({ session }) => session)
   return [...new Set([...bySession.keys(), ...ends.keys()])].flatMap((session, index) => {
     const own = bySession.get(session) ?? []
     const writes = own.filter((call) => isWrite(call) && !isRedundantClose(call, own))

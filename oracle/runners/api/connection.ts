@@ -40,8 +40,7 @@ const NEW_SESSION: ConnectRequest = {
 
 /** A frame that is not a response. */
 export type Unsolicited =
-  | Omit<Extract<Entry, { readonly kind: 'Event' }>, 'on'>
-  | Omit<Extract<Entry, { readonly kind: 'Stray' }>, 'on'>
+  Omit<Extract<Entry, { readonly kind: 'Event' }>, 'on'> | Omit<Extract<Entry, { readonly kind: 'Stray' }>, 'on'>
 
 interface Outstanding {
   readonly xid: number

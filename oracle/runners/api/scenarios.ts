@@ -1,7 +1,6 @@
 /** Probes a server, and runs the scenarios that it supports. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { groupBy } from '../../../model/consistency/lists.js'
 import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
 import { showAddress } from '../../../src/service/configuration/host.js'
 import type { ApiRun } from '../../api/assessment.js'
@@ -76,7 +75,7 @@ const notCheckedIn = (scenarios: readonly ScenarioResult[]): readonly NotChecked
   const excluded = scenarios.flatMap(({ name, outcome }) =>
     outcome.kind === 'NotChecked' ? [{ name, ...outcome }] : [],
   )
-  return [...groupBy(excluded, ({ why }) => why)].map(([why, all]) => ({
+  return [...Map.groupBy(excluded, ({ why }) => why)].map(([why, all]) => ({
     what: showScenarios(all.map(({ name }) => name)),
     why,
   }))

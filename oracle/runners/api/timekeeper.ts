@@ -122,7 +122,7 @@ export class Timekeeper {
   }
 
   private async awaitDeletion(path: string, graceMs: number): Promise<Deletion | undefined> {
-    for (let waitedMs = 0; waitedMs < graceMs; ) {
+    for (let waitedMs = 0; waitedMs < graceMs;) {
       const pollStartMs = performance.now()
       const reply = await this.control.call({ op: 'exists', path, watch: false }, this.limits.responseMs)
       if (reply?.fields['err'] === 'NONODE') return 'in-time'

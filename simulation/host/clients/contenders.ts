@@ -130,7 +130,7 @@ export class Contenders {
   /** Until the call ends, checks that it waits only for another contender. With `timeoutMs: 0`, it must not wait at all. */
   private async checkWait(client: Client, isTry: boolean, ended: AbortSignal): Promise<void> {
     const { log, loop } = this.ensemble
-    for (let reads = 0; reads < MAX_READS; ) {
+    for (let reads = 0; reads < MAX_READS;) {
       await loop.sleep(READ_MS)
       const place = ended.aborted ? undefined : await placeOf(client)
       if (ended.aborted) return
@@ -145,7 +145,7 @@ export class Contenders {
   private async checkCleanup(client: Client): Promise<void> {
     const { log, loop } = this.ensemble
     if (client.state === 'connecting') log.reach('a contender leaves the queue while disconnected')
-    for (let reads = 0; reads < MAX_READS; ) {
+    for (let reads = 0; reads < MAX_READS;) {
       const place = await placeOf(client)
       if (place === NO_NODE || client.state === 'expired') return
       reads = place === undefined ? 0 : reads + 1

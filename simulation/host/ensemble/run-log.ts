@@ -59,8 +59,7 @@ const CHECKER_PROBES = [
 ] as const
 
 type MemberProbe =
-  | `a command ${'reaches' | 'is interrupted after'} ${Moment}`
-  | `zab member refuses with ${Refusal['code']}`
+  `a command ${'reaches' | 'is interrupted after'} ${Moment}` | `zab member refuses with ${Refusal['code']}`
 
 /** The other refusals need a sole voter, a hand-written ensemble or an edited directory. */
 const REFUSALS: readonly Refusal['code'][] = [

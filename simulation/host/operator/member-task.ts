@@ -81,7 +81,7 @@ export class Task {
   private async complete(first: Change): Promise<void> {
     const { ensemble, hosts, workstation } = this.setting
     const { log, loop } = ensemble
-    for (let change: Change | undefined = first; change !== undefined; ) {
+    for (let change: Change | undefined = first; change !== undefined;) {
       const run: MemberRun = new MemberRun(this.setting, change, (newcomer) => this.receive(newcomer))
       const result = await run.start(this.pending)
       if (run.hasRequested) this.begun.add(change)

@@ -25,8 +25,8 @@ export const startCommand = <A>(machine: Machine, main: (host: Host) => Promise<
   const sockets: Socket[] = []
   const countdowns = new Set<() => void>()
   let sent = 0
-  let settle: (outcome: () => A | undefined) => void = () => undefined
-  const ended = new Promise<() => A | undefined>((resolve) => (settle = resolve)).then((outcome) => outcome())
+  const { promise: settled, resolve: settle } = Promise.withResolvers<() => A | undefined>()
+  const ended = settled.then((outcome) => outcome())
 
   const countDown = (): void => {
     for (const each of countdowns) each()

@@ -5,14 +5,12 @@ declare global {
   type AesCbcParams = webcrypto.AesCbcParams
   type AesCtrParams = webcrypto.AesCtrParams
   type AesDerivedKeyParams = webcrypto.AesDerivedKeyParams
-  type AesGcmParams = webcrypto.AesGcmParams
+  type AesGcmParams = webcrypto.AeadParams
   type AesKeyAlgorithm = webcrypto.AesKeyAlgorithm
   type AesKeyGenParams = webcrypto.AesKeyGenParams
   type Algorithm = webcrypto.Algorithm
   type AlgorithmIdentifier = webcrypto.AlgorithmIdentifier
-  type BufferSource = webcrypto.BufferSource
-  type Crypto = webcrypto.Crypto
-  type CryptoKey = webcrypto.CryptoKey
+  type BufferSource = NodeJS.BufferSource
   type CryptoKeyPair = webcrypto.CryptoKeyPair
   type EcdhKeyDeriveParams = webcrypto.EcdhKeyDeriveParams
   type EcdsaParams = webcrypto.EcdsaParams
@@ -29,5 +27,9 @@ declare global {
   type RsaHashedKeyGenParams = webcrypto.RsaHashedKeyGenParams
   type RsaOaepParams = webcrypto.RsaOaepParams
   type RsaPssParams = webcrypto.RsaPssParams
-  type SubtleCrypto = webcrypto.SubtleCrypto
+}
+
+declare module 'pkijs' {
+  /** The engine of pkijs lacks these newer methods, and has a `getPublicKey` of its own. */
+  type SubtleCrypto = Omit<webcrypto.SubtleCrypto, 'getPublicKey' | `${'en' | 'de'}capsulate${string}`>
 }

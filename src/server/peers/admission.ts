@@ -30,9 +30,7 @@ export const configurationsOf = ({
 }
 
 export type Admission =
-  | { readonly kind: 'Member' }
-  | { readonly kind: 'NonMember' }
-  | { readonly kind: 'Refused'; readonly reason: string }
+  { readonly kind: 'Member' } | { readonly kind: 'NonMember' } | { readonly kind: 'Refused'; readonly reason: string }
 
 /**
  * Classifies a peer as a member, an admitted non-member, or refused.

@@ -14,8 +14,7 @@ import type { Directives, Octets, SaslError } from './directives.js'
 export type Users = ReadonlyMap<string, Secret>
 
 export type Authentication =
-  | { readonly kind: 'Initial' | 'Challenged'; readonly nonce: string }
-  | { readonly kind: 'Done' }
+  { readonly kind: 'Initial' | 'Challenged'; readonly nonce: string } | { readonly kind: 'Done' }
 
 export interface SaslReply {
   readonly state: Authentication

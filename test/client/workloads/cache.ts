@@ -98,7 +98,7 @@ const run = async ({ connect, sleep, random, settle }: Stage, open: Recipe): Pro
   }
   /** Starts again with a new client after an expiry, until it has taken all steps. */
   const act = async (): Promise<void> => {
-    for (let count = 0; count < STEPS; ) {
+    for (let count = 0; count < STEPS;) {
       const client = await connect()
       const life = await begin(client).catch(ignoring('SESSIONEXPIRED'))
       await client.mkdirp(CLOCK).catch(ignoring(...INTERRUPTIONS))

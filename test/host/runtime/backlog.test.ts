@@ -24,7 +24,7 @@ it('resumes each waiting caller once and in order, until it is full again', () =
 })
 
 it('stops the process if a caller removes too much, or waits although there is room', () => {
-  const emit = vi.spyOn(process, 'emit').mockReturnValue(process)
+  const emit = vi.spyOn(process, 'emit').mockReturnValue(true)
   onTestFinished(() => emit.mockRestore())
   expect(() => new Backlog(10).remove(1)).toThrow(AssertionFailure)
   expect(() => new Backlog(10).whenFree(() => undefined)).toThrow(AssertionFailure)

@@ -16,11 +16,14 @@ describe('the client history of a simulated ensemble', () => {
   })
 
   // These bugs lose writes or make servers diverge. The other known bugs are rarely visible to clients.
-  it.each(sampleBugs(['ZK-1319', 'ZK-3104', 'follower-ahead-ignored']))('reveals the injected bug %s', (id) => {
-    const { variation } = catalogue[id]
-    const isRefuted = (seed: number): boolean => kindOf(checkLines(linesOfRun(variation, seed))) === 'Violation'
-    expect(Array.from({ length: 400 }, (_, seed) => seed).some(isRefuted)).toBe(true)
-  })
+  it.each(sampleBugs(['ZK-1319', 'ZK-3104', 'follower-ahead-ignored'] as const))(
+    'reveals the injected bug %s',
+    (id) => {
+      const { variation } = catalogue[id]
+      const isRefuted = (seed: number): boolean => kindOf(checkLines(linesOfRun(variation, seed))) === 'Violation'
+      expect(Array.from({ length: 400 }, (_, seed) => seed).some(isRefuted)).toBe(true)
+    },
+  )
 })
 
 describe('an altered history', () => {

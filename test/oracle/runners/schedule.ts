@@ -7,7 +7,7 @@ import { faultsAfter, nextMove, NO_FAULTS } from '../../../oracle/runners/peer/w
 export const drawSchedule = (seed: number, durationMs: number): Script => {
   const random = makeRandom(seed)
   const moves: TimedMove[] = []
-  for (let [faults, elapsedMs] = [NO_FAULTS, 0]; elapsedMs < durationMs; ) {
+  for (let [faults, elapsedMs] = [NO_FAULTS, 0]; elapsedMs < durationMs;) {
     const next = nextMove(random, IDS, faults)
     moves.push(next)
     faults = faultsAfter(faults, next.move)

@@ -60,7 +60,7 @@ it('accepts the correct lookup', { tags: 'gate' }, () => fc.assert(leavesNoOrpha
 /** Sends `count` requests in batches, and repeats a batch that fails. */
 const repeat = async (client: Client, count: number, send: (index: number) => Promise<unknown>): Promise<void> => {
   const BATCH = 50
-  for (let done = 0; done < count && client.state !== 'expired'; )
+  for (let done = 0; done < count && client.state !== 'expired';)
     await Promise.all(Array.from({ length: BATCH }, (_, index) => send(done + index))).then(
       () => (done += BATCH),
       () => undefined,

@@ -252,7 +252,7 @@ describe('a listener that other code calls', () => {
         bus.on('a', String).once('a', String)
         target.addEventListener('a', String)
       })
-      expect([bus, target].map((each) => getEventListeners(each, 'a'))).toEqual([[], []])
+      expect([getEventListeners(bus, 'a'), getEventListeners(target, 'a')]).toEqual([[], []])
     }))
 })
 

@@ -99,18 +99,15 @@ describe('the check of growth', () => {
     expect(await judge(QUADRATIC)).toEqual({ kind: 'Failed', problem: 'no sample' })
   })
 
-  it('reports the quadratic and the failed row, with their versions of Node', async () => {
-    const [linear, quadratic, failed] = [
-      await judge(LINEAR),
-      await judge(QUADRATIC, QUADRATIC, QUADRATIC),
-      await judge(),
-    ]
-    const rows = Object.entries({ a: [linear, linear], b: [linear, quadratic], c: [failed, linear] }).map(
-      ([feature, outcomes]) => ({ interface: 'zab', feature, unit: 'nodes', usual: 1, outcomes }),
-    )
-    expect(problemsOf({ versions: ['v20', 'v26'], rows })).toEqual([
-      expect.stringMatching(/"zab b".*v26/),
-      expect.stringMatching(/"zab c".*v20/),
-    ])
+  it('reports the quadratic and the failed row', async () => {
+    const outcomes = { a: await judge(LINEAR), b: await judge(QUADRATIC, QUADRATIC, QUADRATIC), c: await judge() }
+    const rows = Object.entries(outcomes).map(([feature, outcome]) => ({
+      interface: 'zab',
+      feature,
+      unit: 'nodes',
+      usual: 1,
+      outcome,
+    }))
+    expect(problemsOf({ rows })).toEqual([expect.stringContaining('"zab b"'), expect.stringContaining('"zab c"')])
   })
 })

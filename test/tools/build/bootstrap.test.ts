@@ -160,11 +160,16 @@ describe('the build', () => {
 })
 
 describe('bootstrap.mjs', () => {
-  it('accepts only supported Node versions', () => {
-    const supported = ['v20.19.0', 'v22.13.0', 'v24.0.0']
-    expect(['v18.20.0', 'v20.18.3', 'v21.7.3', 'v22.0.0', ...supported].filter(bootstrap.isSupported)).toEqual(
-      supported,
-    )
+  it.each([
+    ['npm scripts', script, 'build'],
+    ['zab', 'dist/bundle/main.js', '--version'],
+  ])('%s refuse an older Node', (_name, ...command) => {
+    const older = 'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"24.21.0"})'
+    const { status, stderr, stdout } = spawnSync(process.execPath, ['--import', older, ...command], {
+      encoding: 'utf8',
+    })
+    expect([status, stdout]).toEqual([2, ''])
+    expect(stderr).toContain('24.21.0')
   })
 
   it('lists the valid tasks on stderr for an unknown task', () => {

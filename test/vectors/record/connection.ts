@@ -9,7 +9,7 @@ export class RecordedConnection extends RawConnection {
 
   constructor(socket: Socket) {
     super(socket)
-    socket.on('data', (chunk) => this.received.push(chunk))
+    socket.on('data', (chunk: Buffer) => this.received.push(chunk))
   }
 
   override write(messages: readonly RawMessage[]): void {

@@ -125,7 +125,7 @@ const joinLeader = async (
   const decoder = new QuorumDecoder({ sender: 'leader', maximumLength: 1 << 21, fold: collectingFold })
   const packets: Packet[] = []
   const connection = await RecordedConnection.open(port)
-  connection.socket.on('data', (chunk) => {
+  connection.socket.on('data', (chunk: Buffer) => {
     packets.push(...value(decoder.feed(chunk)).map(({ packet }) => packet))
   })
   const send = (packet: Packet): void => {

@@ -14,11 +14,11 @@ export const startProxy = async (targetPort: number): Promise<RecordingProxy> =>
   const server = createServer((inner) => {
     const isFirst = streams.dialler.length === 0
     const outer = connect(targetPort, '127.0.0.1')
-    inner.on('data', (chunk) => {
+    inner.on('data', (chunk: Buffer) => {
       if (isFirst) streams.dialler.push(new Uint8Array(chunk))
       outer.write(chunk)
     })
-    outer.on('data', (chunk) => {
+    outer.on('data', (chunk: Buffer) => {
       if (isFirst) streams.listener.push(new Uint8Array(chunk))
       inner.write(chunk)
     })

@@ -19,7 +19,7 @@ const count = async (
   type: CacheEvent['type'],
   isLast: (event: CacheEvent, total: number) => boolean,
 ): Promise<number> => {
-  for (let total = 0; ; ) {
+  for (let total = 0; ;) {
     const event = (await open?.events.next())?.value
     if (event === undefined) throw new Error('the cache is not open')
     if (event.type === type) total += 1

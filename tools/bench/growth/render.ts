@@ -16,25 +16,23 @@ const cellsOf = (outcome: Outcome): readonly string[] =>
   outcome.kind === 'Failed' ? ['failed', '-', '-', '-'] : [outcome.cpuMs, outcome.peakMiB].flatMap(showGrowth)
 
 /** Returns the header and the rows. Only the first row of an interface names it. */
-const tableOf = ({ rows, versions }: GrowthReport): readonly (readonly string[])[] => [
-  ['Interface', 'Feature', 'Usual size', ...versions.flatMap((version) => [`${version}: ms`, '', 'MiB', ''])],
+const tableOf = ({ rows }: GrowthReport): readonly (readonly string[])[] => [
+  ['Interface', 'Feature', 'Usual size', 'ms', '', 'MiB', ''],
   ...rows.map((row, index) => [
     row.interface === rows[index - 1]?.interface ? '' : row.interface,
     row.feature,
     `${showCount(row.usual)} ${row.unit}`,
-    ...row.outcomes.flatMap(cellsOf),
+    ...cellsOf(row.outcome),
   ]),
 ]
 
-/** Returns one message per row and version of Node.js that has failed or grows too much. */
-export const problemsOf = ({ rows, versions }: GrowthReport): readonly string[] =>
-  rows.flatMap((row) =>
-    row.outcomes.flatMap((outcome, index) => {
-      if (outcome.kind === 'WithinLimit') return []
-      const problem = outcome.kind === 'Failed' ? outcome.problem : `grows more than ${MAX_GROWTH} times`
-      return [`"${titleOf(row)}" on Node ${versions[index]}: ${problem}`]
-    }),
-  )
+/** Returns one message per row that has failed or grows too much. */
+export const problemsOf = ({ rows }: GrowthReport): readonly string[] =>
+  rows.flatMap(({ outcome, ...row }) => {
+    if (outcome.kind === 'WithinLimit') return []
+    const problem = outcome.kind === 'Failed' ? outcome.problem : `grows more than ${MAX_GROWTH} times`
+    return [`"${titleOf(row)}": ${problem}`]
+  })
 
 /** Returns the report in each format. The Markdown has no padding, because its lines are long. */
 export const renderGrowth = (
@@ -42,10 +40,10 @@ export const renderGrowth = (
   machine: Machine,
 ): Readonly<Record<'text' | 'markdown' | 'json', string>> => {
   const table = tableOf(report)
-  const alignment = `lll${'rrrr'.repeat(report.versions.length)}`
+  const alignment = 'lllrrrr'
   const rule = Array.from(alignment, (side) => (side === 'r' ? '--:' : '---'))
   const markdown = table.toSpliced(1, 0, rule).map((cells) => `|${cells.join('|')}|`)
-  const notes = `${showMachine({ ...machine, node: report.versions.join(' and ') })}\n${LEGEND}\n`
+  const notes = `${showMachine(machine)}\n${LEGEND}\n`
   return {
     text: `${alignColumns(alignment, table).join('\n')}\n\n${notes}`,
     markdown: `${notes}\n${markdown.join('\n')}\n`,

@@ -1,5 +1,5 @@
 /** Measures the rows of the table of growth, each in a process of its own. */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import path from 'node:path'
@@ -21,22 +21,17 @@ const SAMPLES_ABOVE_LIMIT = 3
 export interface GrowthOptions extends Pick<BenchOptions, 'dataDir' | 'progress' | 'stop'> {
   /** Selects the rows whose title contains one of these texts. */
   readonly filters: readonly string[]
-  /** The Node.js executables that run each row. */
-  readonly executables: readonly string[]
 }
 
 export type Outcome =
-  | ({ readonly kind: 'WithinLimit' | 'AboveLimit' } & Figures)
-  | { readonly kind: 'Failed'; readonly problem: string }
+  ({ readonly kind: 'WithinLimit' | 'AboveLimit' } & Figures) | { readonly kind: 'Failed'; readonly problem: string }
 
 export interface RowLabel extends Pick<Row, 'feature' | 'unit' | 'usual'> {
   readonly interface: string
 }
 
 export interface GrowthReport {
-  /** The versions of Node.js, in the order of each row's outcomes. */
-  readonly versions: readonly string[]
-  readonly rows: readonly (RowLabel & { readonly outcomes: readonly Outcome[] })[]
+  readonly rows: readonly (RowLabel & { readonly outcome: Outcome })[]
 }
 
 export const titleOf = (row: RowLabel): string => `${row.interface} ${row.feature}`
@@ -54,12 +49,12 @@ const selectRows = async (filters: readonly string[]): Promise<readonly RowLabel
 }
 
 /** Runs sample.ts. Rejects with its error output if it fails, and leaves no process or file behind. */
-const takeSample = async (row: RowLabel, executable: string, { dataDir, stop }: GrowthOptions): Promise<Sample> => {
+const takeSample = async (row: RowLabel, { dataDir, stop }: GrowthOptions): Promise<Sample> => {
   const directory = mkdtempSync(path.join(dataDir, 'zab-growth-'))
   const args = [path.join(checkout(), 'dist/tools/bench/growth/sample.js'), row.interface, row.feature, directory]
   // Extra certificates would add 0.1 s to each start of Node.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
-  const child = spawn(executable, args, { env, detached: true, signal: stop, timeout: SAMPLE_LIMIT_MS })
+  const child = spawn(process.execPath, args, { env, detached: true, signal: stop, timeout: SAMPLE_LIMIT_MS })
   try {
     const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
     if (child.killed) throw new Error(`no result within ${SAMPLE_LIMIT_MS / 1000} s`)
@@ -85,19 +80,17 @@ export const judgeRow = async (sample: () => Promise<Sample>): Promise<Outcome> 
 
 /** Measures the selected rows, and continues after a row that fails. Rejects if the run is aborted. */
 export const runGrowth = async (options: GrowthOptions): Promise<GrowthReport> => {
-  const { executables, filters, progress, stop } = options
-  const versions = executables.map((node) => execFileSync(node, ['--version'], { encoding: 'utf8' }).trim())
+  const { filters, progress, stop } = options
   const rows = []
   try {
     for (const row of await selectRows(filters)) {
       progress.step(titleOf(row))
-      const outcomes = []
-      for (const executable of executables) outcomes.push(await judgeRow(() => takeSample(row, executable, options)))
+      const outcome = await judgeRow(() => takeSample(row, options))
       stop.throwIfAborted()
-      rows.push({ ...row, outcomes })
+      rows.push({ ...row, outcome })
     }
   } finally {
     progress.end()
   }
-  return { versions, rows }
+  return { rows }
 }

@@ -2,7 +2,6 @@
  * `zab server <zoo.cfg>` runs one server in the foreground. With `--from-env`, the environment variables of the
  * official ZooKeeper image configure the server.
  */
-import { setFlagsFromString } from 'node:v8'
 import { type Command, Option } from 'commander'
 import { exitCode } from '../../../src/configuration/limits.js'
 import type { AddCommand } from '../command.js'
@@ -41,16 +40,10 @@ export const addServer: AddCommand = (program, finish) => {
   withExample(withExitCodes(command), 'zab server data/server.1/zoo.cfg')
 }
 
-/**
- * Runs the server with the configuration that the arguments select. Returns the exit code.
- *
- * Node 20 optimizes the write path only after about ten thousand sequential writes, so this lowers V8's threshold.
- * Later versions lack the flag. It is set after loading, so that the startup code is not optimized.
- */
+/** Runs the server with the configuration that the arguments select. Returns the exit code. */
 const runServer = async (file: string | undefined, { fromEnv, prepareOnly }: Flags): Promise<number> => {
   const { prepareImage, serveInImage, serveOnHost } = await import('../serve.js')
   if (prepareOnly) return prepareImage(file)
-  if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=8192')
   if (fromEnv) return serveInImage(file)
   return file === undefined
     ? reportUsageError('no configuration given. Pass a zoo.cfg, or --from-env')

@@ -11,14 +11,7 @@ import type { Frame, ServerFrame } from './frame.js'
  * - `joining`: follows or observes a leader, but is not up to date yet.
  */
 export type Standing =
-  | 'down'
-  | 'looking'
-  | 'candidate'
-  | 'leader'
-  | 'stale-leader'
-  | 'joining'
-  | 'follower'
-  | 'observer'
+  'down' | 'looking' | 'candidate' | 'leader' | 'stale-leader' | 'joining' | 'follower' | 'observer'
 
 type Surroundings = Pick<Frame, 'servers' | 'cuts'>
 

@@ -1,6 +1,5 @@
 /** Ends each clause with links to the code that cites it. A link names a declaration, so moving lines changes none. */
 import { range } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
-import { groupBy } from '../../../model/consistency/lists.js'
 import type { SourceText } from '../../../spec/clauses/parse.js'
 import { CODE_HEADING } from '../../../spec/clauses/parse.js'
 import { declarationsIn } from '../../build/declarations.js'
@@ -49,7 +48,7 @@ export const withCodeLinks = (page: string, citations: readonly Citation[]): str
  * most often come first, because they implement it, whereas the last ones may only mention it.
  */
 const linksTo = (citations: readonly Citation[]): readonly string[] =>
-  [...groupBy(citations, ({ file }) => file)]
+  [...Map.groupBy(citations, ({ file }) => file)]
     .toSorted(([, one], [, other]) => other.length - one.length)
     .map(([file, own]) => {
       const links = [...new Set(own.flatMap(({ name }) => name ?? []))].map(

@@ -14,8 +14,7 @@ interface MessageRow {
 
 /** A message and its recipient. ACK has two meanings, so it has two rows. */
 type RowName =
-  | `${LearnerMessage['type'] | 'ACK of NEWLEADER'} to leader`
-  | `${LeaderMessage<unknown>['type']} to learner`
+  `${LearnerMessage['type'] | 'ACK of NEWLEADER'} to leader` | `${LeaderMessage<unknown>['type']} to learner`
 
 /** The rows follow the order of the protocol. */
 const ROWS: Readonly<Record<RowName, MessageRow>> = {

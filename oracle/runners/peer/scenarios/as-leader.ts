@@ -122,5 +122,5 @@ export const leaveUncommittedTail = async (
 
 /** Waits for an ACK of `zxid` or a later zxid. One ACK may cover several proposals. */
 const waitForAck = async (connection: PeerConnection, zxid: Zxid): Promise<void> => {
-  for (let last = Zxids.ZERO; Zxids.isBefore(last, zxid); ) last = (await connection.waitFor('ACK')).zxid
+  for (let last = Zxids.ZERO; Zxids.isBefore(last, zxid);) last = (await connection.waitFor('ACK')).zxid
 }

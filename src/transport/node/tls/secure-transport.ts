@@ -95,7 +95,7 @@ class Handshakes {
     // OpenSSL requires a session id context of a server that verifies clients.
     const context = createSecureContext({ ...credentials, sessionIdContext: 'zab' })
     this.server.setSecureContext(credentials)
-    // In Node 20 to 26, that call drops `allowPartialTrustChain`, so this replaces its result. If Node renamed the
+    // That call drops `allowPartialTrustChain`, so this replaces its result. If Node renamed the
     // field, the server would refuse the chains that end before a root, and admit no others than now.
     Object.assign(this.server, { _sharedCreds: context })
     return context

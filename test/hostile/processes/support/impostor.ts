@@ -48,7 +48,7 @@ export const impersonate = async (
     socket.on('error', () => undefined).on('close', () => sockets.delete(socket))
     const decoder = new QuorumDecoder({ sender: 'learner', maximumLength: 1 << 20, fold: databaseFold })
     let epoch = 0
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const packets = decoder.feed(chunk)
       for (const { packet } of E.isRight(packets) ? packets.right : [])
         if (packet.type === 'FOLLOWERINFO') {

@@ -334,7 +334,7 @@ describe('a connection of the HTTP port', () => {
 
   it('is closed after the idle timeout if its response makes no progress', async () => {
     const idle = function* (): Generator<string> {
-      for (yield 'begun'; ; ) yield ''
+      for (yield 'begun'; ;) yield ''
     }
     const { port } = await start(() => ({ status: 200, type: 'text/plain', body: idle() }), 0, 20)
     expect(await exchange(port, headOf('/'))).not.toMatch(/\r\n0\r\n\r\n$/)
