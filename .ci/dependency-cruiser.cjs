@@ -72,6 +72,7 @@ const SHELL_PACKAGES = [
   'marked',
   'pino',
   'pkijs',
+  'pure-rand',
   'reflect-metadata',
 ].map((name) => `node_modules/${name}/`)
 
@@ -281,9 +282,10 @@ module.exports = {
     {
       name: 'fast-check-for-schedules',
       severity: 'error',
-      comment: 'Generators may import only fast-check and the packages in PURE_PACKAGES.',
+      comment:
+        'Generators may import only fast-check, its source of random numbers, and the packages in PURE_PACKAGES.',
       from: { path: GENERATORS },
-      to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, 'node_modules/fast-check/'] },
+      to: { path: 'node_modules/', pathNot: [...PURE_PACKAGES, 'node_modules/(fast-check|pure-rand)/'] },
     },
     {
       name: 'testing-with-the-users-fast-check',

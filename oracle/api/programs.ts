@@ -1,5 +1,5 @@
 /** Draws programs for a few clients from the whole API, and simplifies the ones that show a difference. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { between, objects, weighted } from '../../simulation/schedules/combinators.js'
 import type { Simplification } from '../../simulation/schedules/shrink.js'
 import { withoutChunks } from '../../simulation/schedules/shrink.js'
@@ -32,7 +32,7 @@ const TREES = [
  */
 type Swarm = typeof weighted
 
-const swarms: fc.Arbitrary<Swarm> = fc.infiniteStream(fc.constantFrom(0, 1, 1, 4)).map(
+const swarms: fc.Arbitrary<Swarm> = fc.iterator(fc.constantFrom(0, 1, 1, 4), { minLength: Infinity }).map(
   (factors) =>
     (...choices) =>
       weighted(

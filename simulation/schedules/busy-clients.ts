@@ -1,5 +1,5 @@
 /** Fills the waits of a schedule with requests that collide, so that the workload's faults meet clients at work. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ClientAction, Command } from '../world/command.js'
 import { objects } from './combinators.js'
 import type { Steps } from './episodes.js'

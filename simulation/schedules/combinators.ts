@@ -1,5 +1,6 @@
 /** Shorthands for fast-check. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
+import { xorshift128plus } from 'pure-rand/generator/xorshift128plus'
 
 /** Generates an integer from `min` to `max`, inclusive. */
 export const between = (min: number, max: number): fc.Arbitrary<number> => fc.integer({ min, max })
@@ -29,9 +30,14 @@ export const subset = <A>(
     .tuple(...elements.map(([oneIn, element]) => fc.tuple(between(1, oneIn), element)))
     .map((all) => all.filter(([roll]) => roll === 1).map(([, element]) => element))
 
-/** Returns the value that the arbitrary generates from this seed. */
-export const sample = <A>(arbitrary: fc.Arbitrary<A>, seed: number): A => {
-  const [value] = fc.sample(arbitrary, { seed, numRuns: 1, unbiased: true })
-  if (value === undefined) throw new Error('fast-check generated no value')
-  return value
+/** Yields the values that the arbitrary generates from this seed, without bias. Unlike `fc.sample`, it is synchronous. */
+export function* samples<A>(arbitrary: fc.Arbitrary<A>, seed: number): Generator<A, never> {
+  const generator = xorshift128plus(seed)
+  for (;;) {
+    generator.jump()
+    yield arbitrary.generate(new fc.Random(generator), undefined).value
+  }
 }
+
+/** Returns the first of the `samples`. */
+export const sample = <A>(arbitrary: fc.Arbitrary<A>, seed: number): A => samples(arbitrary, seed).next().value

@@ -1,5 +1,5 @@
 /** Arbitraries for client requests and for single simulator commands. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ClientAction, Command } from '../world/command.js'
 import type { FaultName } from '../world/faults.js'
 import { merged, objects, weighted } from './combinators.js'

@@ -2,7 +2,7 @@
  * Builds workloads from episodes. An episode is a short command sequence with random participants and delays. It steers
  * the ensemble into a situation that independent random commands rarely reach.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { ClientAction, Command, Loss, Port } from '../world/command.js'
 import { faultNames } from '../world/faults.js'

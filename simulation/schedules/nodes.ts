@@ -2,7 +2,7 @@
  * The schedules for the programs of `zab fuzz --node`. They know neither which server leads nor what a message means.
  * They aim their faults with what the simulator can see instead: writes, fsyncs, broadcasts and deliveries.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { between, objects, weighted } from './combinators.js'
 import { fault } from './commands.js'
 import type { Steps } from './episodes.js'

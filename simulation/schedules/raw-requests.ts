@@ -2,7 +2,7 @@
  * Arbitraries for the requests of raw clients, which may be invalid. A value that is repeated in a list of choices is
  * more likely.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Acl } from '../../src/service/acl.js'
 import { ANYONE, permission } from '../../src/service/acl.js'
 import type { NodeRead, Request } from '../../src/service/request.js'

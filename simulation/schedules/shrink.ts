@@ -3,7 +3,7 @@
  * fast-check would draw new commands whenever an earlier stage shrinks, and so lose the failure. This arbitrary
  * simplifies the finished value instead, and fast-check runs the search.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export interface Simplification<A> {
   /** Returns candidates that each simplify the value by one change, the largest changes first. */
@@ -44,10 +44,10 @@ export class Shrinkable<A> extends fc.Arbitrary<A> {
    * Yields the simpler candidates that have not run yet. It starts at the position of the last candidate that kept the
    * failure, because the ones before that position are likely to pass again.
    */
-  shrink(value: A, context: unknown): fc.Stream<fc.Value<A>> {
+  shrink(value: A, context: unknown): IteratorObject<fc.Value<A>> {
     const { simpler, lastResort, keyOf } = this.simplification
     const { tried, index: resumeAt } = context instanceof Progress ? context : new Progress()
-    function* candidates(): IterableIterator<readonly [index: number, candidate: A]> {
+    function* candidates(): Generator<readonly [index: number, candidate: A]> {
       const all = [...simpler(value).entries()]
       yield* [...all.slice(resumeAt), ...all.slice(0, resumeAt)]
       for (const candidate of lastResort?.(value) ?? []) yield [0, candidate]
@@ -59,8 +59,7 @@ export class Shrinkable<A> extends fc.Arbitrary<A> {
       tried.add(key)
       return isNew
     }
-    return fc
-      .stream(candidates())
+    return candidates()
       .filter(([, candidate]) => isFirstAttempt(candidate))
       .map(([index, candidate]) => new fc.Value(candidate, new Progress(tried, index)))
   }
@@ -96,10 +95,11 @@ export const shrink = async <A>(
     best = failure ?? best
     return failure === undefined
   }
-  await fc.check(
+  await fc.assert(
     // The original value is known to fail. Report that without running it, so that fast-check starts to shrink.
-    fc.asyncProperty(candidates, async (candidate) => candidate !== failed && passes(candidate)),
-    { numRuns: 1 },
+    fc.property(candidates, async (candidate) => candidate !== failed && passes(candidate)),
+    // Without the default plugins, a failure does not reject.
+    { numRuns: 1, noDefaultPlugins: true },
   )
   if (errors.length > 0) throw errors[0]
   return best

@@ -1,5 +1,5 @@
 /** Varies the timeouts of a world's servers and sessions. Every promise holds with any of them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { defaultTiming } from '../../src/core/config.js'
 import type { Schedule } from '../checks/schedule.js'
 import type { Command } from '../world/command.js'

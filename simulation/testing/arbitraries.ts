@@ -1,5 +1,5 @@
 /** The fast-check arbitraries for faults. They are built with the caller's copy of fast-check. */
-import type FastCheck from 'fast-check'
+import type * as FastCheck from 'fast-check'
 import type { Arbitrary } from 'fast-check'
 import type { Fault } from './fault.js'
 import { DEFAULT_FAULTS, isMessageFault, isProcessFault, PROCESS_FAULTS } from './fault.js'
@@ -12,7 +12,7 @@ export interface Scenario {
   readonly faults: readonly Fault[]
 }
 
-/** Generators for `fc.asyncProperty`. They produce only faults that Apache ZooKeeper can have too. */
+/** Generators for `fc.property`. They produce only faults that Apache ZooKeeper can have too. */
 export interface Arbitraries {
   /** Generates one fault that follows one of the next 256 responses, and ends by itself. It suits any ensemble. */
   readonly fault: () => Arbitrary<Fault>
@@ -58,8 +58,8 @@ const place = (fault: Fault, { after, ...phase }: Position): Fault => ({
   after: isMessageFault(fault) || isProcessFault(fault) ? after : after + 1,
 })
 
-/** Returns the arbitraries. `fc` is the default export of the fast-check 4 that runs the test. */
-export const arbitraries = (fc: typeof FastCheck): Arbitraries => {
+/** Returns the arbitraries. `fc` is the module of the fast-check 4 or 5 that runs the test. */
+export const arbitraries = (fc: Omit<typeof FastCheck, 'default'>): Arbitraries => {
   const below = (scales: Scales): Arbitrary<number> =>
     fc.oneof({ withCrossShrink: true }, ...scales.map((scale) => fc.nat(scale - 1)))
   const from1To = (scales: Scales): Arbitrary<number> => below(scales).map((value) => value + 1)

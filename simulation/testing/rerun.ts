@@ -2,7 +2,7 @@
 import { editMessage } from './report.js'
 
 /**
- * Wraps a test that creates its own ensemble, such as the predicate of `fc.asyncProperty`. If the test throws or returns
+ * Wraps a test that creates its own ensemble, such as the predicate of `fc.property`. If the test throws or returns
  * false, it runs a second time with the same arguments. The wrapper then always rejects with the first error. If the rerun
  * passes or has another message, this error and all later ones start with `NOT REPEATABLE`.
  */

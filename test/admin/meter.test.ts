@@ -1,10 +1,10 @@
 // Compares a meter with statistics computed directly from its input.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Histogram, Meter } from '../../src/admin/meter.js'
 
-it('tracks count, sum, minimum, maximum, last value and percentiles', () => {
-  fc.assert(
+it('tracks count, sum, minimum, maximum, last value and percentiles', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 1000 }), { minLength: 1, maxLength: 50 }), (values) => {
       const meter = new Meter(20)
       for (const value of values) meter.add(value)

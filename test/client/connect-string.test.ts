@@ -1,5 +1,5 @@
 /** Connect strings and chroot translation. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { fromServer, parseConnectString, showConnectString, toServer } from '../../src/client/connect-string.js'
@@ -55,7 +55,7 @@ describe('parseConnectString', () => {
     })
   })
 
-  it('reads the same servers however they are spaced, and with or without the default port', () => {
+  it('reads the same servers however they are spaced, and with or without the default port', async () => {
     const host = fc.oneof(
       fc.domain(),
       fc.domain().map((name) => `${name.toUpperCase()}.`),
@@ -65,7 +65,7 @@ describe('parseConnectString', () => {
     const port = fc.option(fc.integer({ min: 1, max: 65_535 }), { freq: 2 })
     const entry = fc.record({ host, port, gap: fc.constantFrom('', ' ', '\t', ',', ' , ') })
     const classify = cover({ hasIpV6: 20, lacksPort: 20, hasEmptyEntry: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entry, { minLength: 1, maxLength: 4 }), fc.constantFrom('', '/a/b'), (entries, chroot) => {
         const typed = entries.map(({ gap, host, port }) =>
           [gap, host.includes(':') ? `[${host}]` : host, port === null ? '' : `:${port}`, gap].join(''),
@@ -82,10 +82,10 @@ describe('parseConnectString', () => {
     )
   })
 
-  it('refuses any other text, or reads servers that it formats and reads again', () => {
+  it('refuses any other text, or reads servers that it formats and reads again', async () => {
     const unit = fc.constantFrom('a', 'a', 'b.', ':1', ':', ',', ' ', '/x', '[::1]', '[', '::', '2', '://')
     const classify = cover({ isAccepted: 10, isRefused: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 6 }), (text) => {
         const parsed = parseConnectString(text)
         classify({ isAccepted: parsed._tag === 'Right', isRefused: parsed._tag === 'Left' })

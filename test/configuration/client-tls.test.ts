@@ -1,5 +1,5 @@
 /** Tests the TLS settings of client files. No slip in a file that asks for TLS may give plaintext. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { chain, isRight, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { clientTlsOf } from '../../src/configuration/client-tls.js'
@@ -78,10 +78,10 @@ it.each(['hidden', '-----BEGIN PRIVATE KEY-----\nhidden', Buffer.from(ON, 'utf16
   },
 )
 
-it('never gives plaintext after a typo in a file that asks for TLS', () => {
+it('never gives plaintext after a typo in a file that asks for TLS', async () => {
   const typos = Array.from(' \t\n\\=:.-_"xS\u200b\xa0')
   const classify = cover({ isRead: 2, isRefused: 50 })
-  fc.assert(
+  await fc.assert(
     fc.property(withTypo(fc.constant(`zab.auth=digest:bob\n${ON}`), typos), (text) => {
       classify({ isRead: isRight(read(text)), isRefused: !isRight(read(text)) })
       expect(read(text)).not.toEqual(right(undefined))

@@ -1,7 +1,7 @@
 /**
  * Tests numeric zoo.cfg values. Values that Apache ZooKeeper accepts must be accepted, and results must be in range.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_INT } from '../../src/configuration/codecs.js'
 import { readKeys, ROWS } from '../../src/configuration/keys.js'
@@ -101,8 +101,8 @@ describe('integer parsing', () => {
     expect([decodeWholeNumber(text), parseWholeNumber(text)]).toEqual([decoded, parsed])
   })
 
-  it('round-trips any safe integer', () => {
-    fc.assert(
+  it('round-trips any safe integer', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (number) => {
         expect(parseWholeNumber(String(number))).toBe(number === 0 ? 0 : number)
       }),
@@ -164,8 +164,8 @@ describe('numeric keys', () => {
     for (const text of ['1.1', 'x', '0,5']) expect(read(key, text)).toMatchObject({ kind: 'Replaced', value: 0.33 })
   })
 
-  it('never yield a value above the 32-bit maximum', () => {
-    fc.assert(
+  it('never yield a value above the 32-bit maximum', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...RANGES), fc.string({ maxLength: 60 }), ([key], text) => {
         const { printed, value } = read(key, text)
         // `serverId` has no default.

@@ -1,5 +1,5 @@
 /** Tests that an edit of a file's text changes no byte outside the edited lines. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { editableOf } from '../../src/configuration/editable-file.js'
 import { decodeText } from '../../src/configuration/text-file.js'
@@ -25,9 +25,9 @@ const edit = (content: string, change: (text: string) => string): string => {
   return Buffer.from(bytes).toString('latin1')
 }
 
-it('keeps the mark and all other lines, when a line is replaced or removed', () => {
+it('keeps the mark and all other lines, when a line is replaced or removed', async () => {
   const parts = [fc.constantFrom('', '\xef\xbb\xbf'), lines, lines, fc.constantFrom('', '#\xe9')] as const
-  fc.assert(
+  await fc.assert(
     fc.property(...parts, fc.constantFrom('', 'own=ö\n'), (mark, before, after, last, replacement) => {
       const fileWith = (own: string): string => `${mark}${before}${own}${after}b=2\r${last}`
       expect(edit(fileWith('own=1\n'), (text) => text.replace('own=1\n', replacement))).toBe(

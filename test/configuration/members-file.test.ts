@@ -1,5 +1,5 @@
 /** Tests the file of `reconfig -file`. No slip in it may remove a server. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { parseMembersFile } from '../../src/configuration/members-file.js'
@@ -37,9 +37,9 @@ it.each([
   expect(errorsIn(read(text))).toEqual([expected])
 })
 
-it('keeps every member after a typo, or refuses the file', () => {
+it('keeps every member after a typo, or refuses the file', async () => {
   const classify = cover({ isRead: 10, isRefused: 20 })
-  fc.assert(
+  await fc.assert(
     fc.property(withTypo(fc.constant(THREE), Array.from(' \t\n\\=.xS1\u200b\xa0')), (text) => {
       const found = read(text)
       classify({ isRead: isRight(found), isRefused: !isRight(found) })

@@ -5,11 +5,11 @@ import type { ServerId } from '../../src/core/configuration.js'
 import { isQuorum, type QuorumSystem } from '../../src/core/quorum.js'
 
 describe('a change of voters', () => {
-  it('is unsafe exactly when an old and a new quorum can be disjoint', () => {
+  it('is unsafe exactly when an old and a new quorum can be disjoint', async () => {
     const system = fc
       .uniqueArray(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 5 })
       .map((ids): QuorumSystem => ({ kind: 'Majority', voters: ids }))
-    fc.assert(
+    await fc.assert(
       fc.property(system, system, (earlier, later) => {
         const sets = Array.from({ length: 64 }, (_, set) => (id: ServerId) => ((set >> (id - 1)) & 1) === 1)
         const disjoint = sets.some((isIn) => isQuorum(later, isIn) && isQuorum(earlier, (id) => !isIn(id)))

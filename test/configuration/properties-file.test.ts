@@ -1,5 +1,5 @@
 /** Tests the properties files that users write, in each spelling and with wrongly encoded bytes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { dynamicFileIn } from '../../src/configuration/dynamic-file.js'
 import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
@@ -10,9 +10,9 @@ import { value } from '../support/decoded.js'
 import { errorsIn, problem } from './problems.js'
 import { propertiesFiles } from './written-files.js'
 
-it('reads every spelling of keys and values', () => {
+it('reads every spelling of keys and values', async () => {
   const classify = cover({ isContinued: 30, hasEscape: 30 })
-  fc.assert(
+  await fc.assert(
     fc.property(propertiesFiles, ({ meaning, text }) => {
       classify({ isContinued: /\\[\r\n]/.test(text), hasEscape: text.includes('\\u') })
       const found = value(parsePropertiesFile(text, 'file')).map((each) => [each.key, each.value])

@@ -1,5 +1,5 @@
 /** Tests that the effective configuration parses back to the same settings. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
 import type { Entry } from '../../src/service/configuration/properties.js'
@@ -51,8 +51,8 @@ const lines = fc.record<Record<string, Entry[1]>>({
 })
 
 describe('the zoo.cfg parser', () => {
-  it('parses the effective configuration to the same settings', { tags: 'gate' }, () => {
-    fc.assert(
+  it('parses the effective configuration to the same settings', { tags: 'gate' }, async () => {
+    await fc.assert(
       fc.property(lines, ensemble, (some, members) => {
         const text = renderProperties([...Object.entries({ ...BASE, ...some }), ...ensembleProperties(members)])
         const settings = settingsOf(text)
@@ -63,8 +63,8 @@ describe('the zoo.cfg parser', () => {
     )
   })
 
-  it('never throws on arbitrary input', { tags: 'gate' }, () => {
-    fc.assert(
+  it('never throws on arbitrary input', { tags: 'gate' }, async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
         parse(text, 'x')
         parse(`server.1=${text}\ngroup.1=${text}`, 'x')

@@ -1,5 +1,5 @@
 /** Tests both formats of SASL user files. Errors must include the line number and never a password. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
@@ -34,9 +34,9 @@ describe('the JAAS parser', () => {
     },
   )
 
-  it('reads every spelling of names and passwords', () => {
+  it('reads every spelling of names and passwords', async () => {
     const classify = cover({ hasQuotedName: 30, hasEscape: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(jaasFiles, ({ meaning, text }) => {
         classify({ hasQuotedName: text.includes('"user_'), hasEscape: text.includes('\\') })
         expect(usersOfJaas(text, 'jaas.conf', 'Server')).toEqual(usersOf(meaning))

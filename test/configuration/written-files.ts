@@ -1,5 +1,5 @@
 /** Generates properties and JAAS files in all their spellings, each with its meaning. Java confirms it in test/interop. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export interface Written {
   readonly text: string

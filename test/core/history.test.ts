@@ -1,5 +1,5 @@
 /** Tests of lookup, truncation and delivery in the in-memory history. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Histories from '../../src/core/history.js'
 import * as Sequences from '../../src/core/sequence.js'
@@ -80,9 +80,9 @@ describe('delivery', () => {
     expect(Histories.committedZxid(narrow)).toEqual(z('3:1'))
   })
 
-  it('evicting old entries preserves the commit point, the next entry to deliver and the last zxid', () => {
+  it('evicting old entries preserves the commit point, the next entry to deliver and the last zxid', async () => {
     const classify = cover({ hasEvicted: 50 })
-    holds(
+    await holds(
       fc.property(fc.array(fc.integer({ min: 1, max: 4 })), fc.integer({ min: 0, max: 6 }), (counts, kept) => {
         const all = entries(...Array.from({ length: 40 }, (_, index) => `1:${index + 1}`))
         let history = Histories.appendAll(Histories.fromBase<string>(Zxids.ZERO), all)

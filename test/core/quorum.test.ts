@@ -1,5 +1,5 @@
 /** Tests of majority and hierarchical quorums (QUO-1, QUO-2). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { HierarchicalQuorums, QuorumSystem } from '../../src/core/quorum.js'
 import { areSame, isQuorum, isVoter, overlap, votersOf, weightOf } from '../../src/core/quorum.js'
@@ -120,9 +120,9 @@ describe('QUO-2: hierarchical', () => {
 })
 
 describe('QUO-1: every quorum system', () => {
-  it('never accepts both a set and its complement as quorums', () => {
+  it('never accepts both a set and its complement as quorums', async () => {
     const classify = cover({ isQuorum: 20 })
-    holds(
+    await holds(
       fc.property(systems, subset, (system, isIn) => {
         classify({ isQuorum: isQuorum(system, isIn) })
         expect(isQuorum(system, isIn) && isQuorum(system, (id) => !isIn(id))).toBe(false)
@@ -130,9 +130,9 @@ describe('QUO-1: every quorum system', () => {
     )
   })
 
-  it('accepts every superset of a quorum', () => {
+  it('accepts every superset of a quorum', async () => {
     const classify = cover({ hasLargerQuorum: 8 })
-    holds(
+    await holds(
       fc.property(systems, subset, subset, (system, isIn, joins) => {
         classify({ hasLargerQuorum: isQuorum(system, isIn) && votersOf(system).some((id) => joins(id) && !isIn(id)) })
         if (isQuorum(system, isIn)) expect(isQuorum(system, (id) => isIn(id) || joins(id))).toBe(true)
@@ -140,11 +140,13 @@ describe('QUO-1: every quorum system', () => {
     )
   })
 
-  it('detects a rule that allows disjoint quorums', () => {
+  it('detects a rule that allows disjoint quorums', async () => {
     const half = (system: QuorumSystem, isIn: (id: number) => boolean): boolean =>
       2 * votersOf(system).filter(isIn).length >= votersOf(system).length
     expect(
-      fails(fc.property(systems, subset, (system, isIn) => !(half(system, isIn) && half(system, (id) => !isIn(id))))),
+      await fails(
+        fc.property(systems, subset, (system, isIn) => !(half(system, isIn) && half(system, (id) => !isIn(id)))),
+      ),
     ).toBe(true)
   })
 })
@@ -179,13 +181,13 @@ describe('areSame', () => {
 })
 
 describe('overlap', () => {
-  it('holds only if no quorum of one system is disjoint from a quorum of the other', () => {
+  it('holds only if no quorum of one system is disjoint from a quorum of the other', async () => {
     const small = fc
       .subarray([1, 2, 3, 4], { minLength: 1 })
       .map((voters): QuorumSystem => ({ kind: 'Majority', voters }))
     const any = fc.oneof(small, systems)
     const classify = cover({ hasOverlapDespiteChange: 10, hasDisjointQuorums: 10 })
-    holds(
+    await holds(
       fc.property(fc.oneof(fc.tuple(small, small), fc.tuple(any, any)), subset, ([one, other], drawn) => {
         // The complement gets all non-voters of the first system, which gives it the best chance of a quorum.
         const isIn = (id: number): boolean => isVoter(one, id) && drawn(id)
@@ -197,7 +199,7 @@ describe('overlap', () => {
     )
   })
 
-  it('holds for equal systems', () => {
-    holds(fc.property(systems, (system) => overlap(system, system)))
+  it('holds for equal systems', async () => {
+    await holds(fc.property(systems, (system) => overlap(system, system)))
   })
 })

@@ -1,5 +1,5 @@
 /** Tests that a sequence behaves like an immutable array. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Sequences from '../../src/core/sequence.js'
 import { holds } from './support/property.js'
@@ -48,9 +48,9 @@ const pairsOf = (todo: readonly Operation[]): readonly Pair[] =>
 const start: Pair = { sequence: Sequences.empty<number>(), array: [] }
 
 describe('sequence', () => {
-  it('matches an array after every operation', () => {
+  it('matches an array after every operation', async () => {
     const classify = cover({ hasHeadChunksAndTail: 15 })
-    holds(
+    await holds(
       fc.property(fc.array(operations, { minLength: 20, maxLength: 30 }), counts, counts, (todo, from, to) => {
         const pairs = pairsOf(todo)
         classify({
@@ -112,9 +112,9 @@ describe('sequence', () => {
     expect(Sequences.take(2)(sequence)).toBe(sequence)
   })
 
-  it('finds the index of the first element that is at or above a bound', () => {
+  it('finds the index of the first element that is at or above a bound', async () => {
     const classify = cover({ isInside: 30 })
-    holds(
+    await holds(
       fc.property(
         fc.array(operations, { maxLength: 20 }),
         fc.nat(),

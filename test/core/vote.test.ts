@@ -1,5 +1,5 @@
 /** The order of votes: epoch, then zxid, then server id. ELEC-3. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Vote } from '../../src/core/vote.js'
 import * as Votes from '../../src/core/vote.js'
@@ -30,7 +30,7 @@ describe('ELEC-3: the order of votes', () => {
     expect(withoutParentheses(newer, older) && withoutParentheses(older, newer)).toBe(true)
   })
 
-  it('ranks the initial vote of a non-voter below every other vote', () => {
-    holds(fc.property(votes, (any) => Votes.Ord.compare(any, Votes.MINIMAL_VOTE) > 0))
+  it('ranks the initial vote of a non-voter below every other vote', async () => {
+    await holds(fc.property(votes, (any) => Votes.Ord.compare(any, Votes.MINIMAL_VOTE) > 0))
   })
 })

@@ -1,5 +1,5 @@
 /** Tests of zxid ordering, conversion and formatting. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
 import { holds } from './support/property.js'
@@ -11,10 +11,10 @@ const zxids = fc.record({
 })
 
 describe('zxid', () => {
-  it('is ordered by its signed 64-bit value', () => {
+  it('is ordered by its signed 64-bit value', async () => {
     const classify = cover({ hasSameEpoch: 5, hasMixedSigns: 25 })
     const signed = (value: Zxids.Zxid): bigint => BigInt.asIntN(64, Zxids.toBigInt(value))
-    holds(
+    await holds(
       fc.property(zxids, zxids, (first, second) => {
         classify({ hasSameEpoch: first.epoch === second.epoch, hasMixedSigns: first.epoch * second.epoch < 0 })
         expect(Zxids.compare(first, second)).toBe(
@@ -35,8 +35,8 @@ describe('zxid', () => {
     expect(Zxids.compare(Zxids.zxid(3, 0), Zxids.zxid(2, 9))).toBe(1)
   })
 
-  it('round-trips through signed and unsigned 64-bit values', () => {
-    holds(
+  it('round-trips through signed and unsigned 64-bit values', async () => {
+    await holds(
       fc.property(zxids, (value) => {
         expect(Zxids.fromBigInt(Zxids.toBigInt(value))).toEqual(value)
         expect(Zxids.fromBigInt(BigInt.asIntN(64, Zxids.toBigInt(value)))).toEqual(value)

@@ -164,7 +164,7 @@ describe('a project that also has fast-check, @types/node and tsx', () => {
   }
 
   it("gives the arbitraries the types of the project's fast-check", () => {
-    const source = `import fc from 'fast-check'
+    const source = `import * as fc from 'fast-check'
 import { arbitraries, type Scenario } from 'zab/testing'
 export const scenario: fc.Arbitrary<Scenario> = arbitraries(fc).scenario()
 // @ts-expect-error a scenario is not a number

@@ -56,7 +56,7 @@ const JEST = [
     flags: [],
     config: {
       transform: { '\\.js$': ['babel-jest', { plugins: ['@babel/plugin-transform-modules-commonjs'] }] },
-      transformIgnorePatterns: ['/node_modules/(?!zab/)'],
+      transformIgnorePatterns: ['/node_modules/(?!(zab|fast-check)/)'],
     },
   },
 ]
@@ -135,7 +135,7 @@ describe('the tutorial of docs/testing.md', () => {
     for (const { file = '', code } of samples) save(`tutorial/${file}`, replacements[file] ?? code)
     // Vitest's JSON omits the cause of an error, which holds the report. Shrinking would take most of the time.
     const options = { seed: 1, endOnFailure: true, includeErrorInReport: true }
-    save('setup.js', `import fc from 'fast-check'\nfc.configureGlobal(${JSON.stringify(options)})`)
+    save('setup.js', `import * as fc from 'fast-check'\nfc.configureGlobal(${JSON.stringify(options)})`)
     save('vitest.config.js', "export default { test: { setupFiles: 'setup.js', testTimeout: 60_000 } }")
     rmSync(join(project, 'results.json'), { force: true })
     runTool('vitest/vitest.mjs', 'run', '--reporter=json', '--outputFile=results.json', `tutorial/${test}`)

@@ -6,7 +6,7 @@ import { EventEmitter, on } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 import { compileFunction } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import ts from 'typescript'
 import { expect, it } from 'vitest'
 import type { Scenario } from '../../simulation/testing/index.js'
@@ -121,7 +121,7 @@ const failuresOf = ({ tree, views, steps, lastSteps, raises }: End): readonly st
 it('keeps its members, its setting and one leader under random faults', { tags: 'gate' }, async () => {
   const service = load({})
   const classify = cover({ hasCrash: 20, hasPause: 20, hasNewLeader: 20, hasUnknown: 5 })
-  const property = fc.asyncProperty(arbitraries(fc).scenario(), async (scenario) => {
+  const property = fc.property(arbitraries(fc).scenario(), async (scenario) => {
     const end = await simulate(service, scenario)
     classify({
       hasCrash: end.faults.includes('crashProcess'),
@@ -209,7 +209,7 @@ it.each<readonly [part: string, Replacements]>([
 ])('fails within 100 scenarios with a naive %s, which passes without faults', { tags: 'gate' }, async (part, naive) => {
   const service = load(naive)
   expect(failuresOf(await simulate(service, { seed: SEED, faults: [] }))).toEqual([])
-  for (const scenario of fc.sample(arbitraries(fc).scenario(), { numRuns: 100, seed: SEED }))
+  for (const scenario of await fc.sample(arbitraries(fc).scenario(), { numRuns: 100, seed: SEED }))
     if (failuresOf(await simulate(service, scenario)).includes(part)) return
   expect.unreachable(`the naive ${part} has passed`)
 })

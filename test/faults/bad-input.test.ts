@@ -29,7 +29,7 @@ describe('a server that receives malformed input', () => {
     await ensemble.start()
     const server = await ensemble.leader()
     const before = warningsOf(server).length
-    const inputs = fc.sample(fc.uint8Array({ minLength: 8, maxLength: 200 }), { numRuns: 25, seed: 1 })
+    const inputs = await fc.sample(fc.uint8Array({ minLength: 8, maxLength: 200 }), { numRuns: 25, seed: 1 })
     const rounds = Object.values(portsOf(server)).flatMap((port) => inputs.map((bytes) => ({ port, bytes })))
     for (const { port, bytes } of rounds) {
       // On every port, this prefix decodes as an invalid length, packet type or protocol version.
@@ -45,7 +45,7 @@ describe('a server that receives malformed input', () => {
     const server = await ensemble.leader()
     for (const port of Object.values(portsOf(server))) {
       for (const bytes of INVALID_INPUTS) await sendRaw(port, [bytes])
-      for (const bytes of fc.sample(fc.uint8Array({ maxLength: 100 }), { numRuns: 50, seed: 2 }))
+      for (const bytes of await fc.sample(fc.uint8Array({ maxLength: 100 }), { numRuns: 50, seed: 2 }))
         await sendRaw(port, [bytes])
       await expectHealthy(ensemble)
     }

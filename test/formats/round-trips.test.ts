@@ -2,7 +2,7 @@
  * Each reader returns what its writer wrote, over the full range of values. This file has the text formats. The binary
  * codecs, zoo.cfg and the configuration texts have their properties next to their other tests.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { map } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { drawCommands } from '../../simulation/schedules/workloads/workloads.js'
@@ -38,7 +38,7 @@ const FEW = { numRuns: 20 }
 
 const roundTrips = <A>(values: fc.Arbitrary<A>, through: (value: A) => unknown, runs = {}): Promise<void> =>
   fc.assert(
-    fc.asyncProperty(values, async (value) => {
+    fc.property(values, async (value) => {
       expect(await through(value)).toEqual(value)
     }),
     runs,
@@ -161,13 +161,13 @@ describe('a file', () => {
     await parsesBack(sequence, (value) => parseSequence(showSequence(value)), { numRuns: 5 })
   })
 
-  it('dump', () => {
+  it('dump', async () => {
     const data = fc.oneof(
       Wire.data,
       anyText.map((text) => new TextEncoder().encode(text)),
     )
     const node = fc.record({ path: anyText, data, acl: fc.array(acl, { minLength: 2, maxLength: 3 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(node, Wire.stat, (value, stat) => {
         const read = readNodeLine(showNodeLine(value.path, value.data, value.acl, stat))
         expect(read).toMatchObject({ right: value })

@@ -1,6 +1,6 @@
 /** Checks that the leader never writes a record that is too large for recovery or for a follower to read. */
 import { isRight, right } from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_PROPOSED_TEXT_BYTES } from '../../src/service/configuration/text.js'
 import { ephemeralsOf } from '../../src/service/database.js'
@@ -93,14 +93,14 @@ describe('the transaction size limit', () => {
     expect(other.request(exists(`/${'0'.padStart(67, 'e')}`))?.error).toBe(NONODE)
   })
 
-  it('admits only transactions that recovery and followers can decode', () => {
+  it('admits only transactions that recovery and followers can decode', async () => {
     const text = fc.string({ maxLength: 300 })
     const operation = fc.record({
       name: fc.stringMatching(/^[a-z]{1,200}$/),
       data: text,
       flags: fc.constantFrom(0, 1, 2, 3),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(operation, { minLength: 1, maxLength: 4 }), { maxLength: 6 }), (requests) => {
         const ensemble = start()
         const client = ensemble.connect(1)

@@ -5,7 +5,7 @@
  * in a simulated world, and each response is compared with the sequential model at once.
  * model-based.test.ts adds concurrent clients, and faults in the middle of a request.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createService, type Service } from '../../model/sequential/service.js'
 import { faults as bugs } from '../../simulation/bugs/catalogue.js'
@@ -14,6 +14,7 @@ import { type ClientAction, showCommand } from '../../simulation/world/command.j
 import { makeWorld, type World } from '../../simulation/world/world.js'
 import * as Server from '../../src/server/server.js'
 import { cover } from '../support/cover.js'
+import { runDetails } from '../support/run-details.js'
 
 /** A leader keeps only two committed writes in memory, so that short runs also exercise snapshots. */
 const ENSEMBLE = { voters: 3, observers: 0, clients: 1, committedWindow: 2 }
@@ -141,9 +142,9 @@ const respondsLikeTheModel = ({ rules, program = Server }: Bug, inspect?: (world
     inspect?.(real)
   })
 
-const RUNS = { numRuns: 20, unbiased: true }
+const RUNS = { numRuns: 20, plugins: [fc.unbiased()] }
 
-it('responds to one client like the sequential model, despite crashes, power cuts and partitions', () => {
+it('responds to one client like the sequential model, despite crashes, power cuts and partitions', async () => {
   const classify = cover({ hasResponsesOfTwoEpochs: 20 })
   const inspect = (world: World): void => {
     const epochs = callsOf(world).flatMap(({ operation, outcome }) =>
@@ -151,7 +152,7 @@ it('responds to one client like the sequential model, despite crashes, power cut
     )
     classify({ hasResponsesOfTwoEpochs: new Set(epochs).size > 1 })
   }
-  fc.assert(respondsLikeTheModel(noBug, inspect), RUNS)
+  await fc.assert(respondsLikeTheModel(noBug, inspect), RUNS)
 })
 
 // The controls: the same runs must expose a bug in the quorum, the election, truncation, fsync and synchronization.
@@ -161,7 +162,7 @@ it.each([
   'learner truncates its log only in memory',
   'follower acknowledges a proposal before it is durable',
   'sync batch omits the last committed transaction',
-] as const)('gets a wrong response from servers with the bug "%s"', (bug) => {
-  const { errorInstance } = fc.check(respondsLikeTheModel(bugs[bug]), { ...RUNS, seed: 1, endOnFailure: true })
+] as const)('gets a wrong response from servers with the bug "%s"', async (bug) => {
+  const { errorInstance } = await runDetails(respondsLikeTheModel(bugs[bug]), { ...RUNS, seed: 1, endOnFailure: true })
   expect(String(errorInstance)).toContain('RESPONSE')
 })

@@ -5,7 +5,6 @@
  * The lists hold the bugs that several seeds find early, so they survive changes to the generators. Each seed
  * also finds other bugs.
  */
-import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { CheckedWorld } from '../../simulation/checks/checked-world.js'
 import { makeCheckedWorld } from '../../simulation/checks/checked-world.js'
@@ -17,6 +16,7 @@ import { catalogue, catalogueIds } from '../../simulation/museum/catalogue.js'
 import { inFullRun } from '../support/campaign.js'
 import { sampleBugs } from '../support/museum.js'
 import { behavesLikeTheModel, BUDGET } from './model-based.test.js'
+import { runDetails } from '../support/run-details.js'
 
 /** The bugs that the clients' responses alone reveal. */
 const FOUND_BY_CLIENTS: readonly CatalogueId[] = [
@@ -76,36 +76,36 @@ const asClientsSeeIt =
   }
 
 /** Returns the violated check that a failure must name. An undecided search or an exception in the test is not a finding. */
-const expectFinding = (
+const expectFinding = async (
   makeWorld: (options: WorldOptions) => CheckedWorld,
   numRuns = BUDGET.numRuns,
-): string | undefined => {
+): Promise<string | undefined> => {
   const parameters = { ...BUDGET, numRuns, seed: 1, endOnFailure: true }
-  const { errorInstance } = fc.check(behavesLikeTheModel(makeWorld), parameters)
+  const { errorInstance } = await runDetails(behavesLikeTheModel(makeWorld), parameters)
   const check = errorInstance instanceof Error ? /^([A-Z\d-]+): /.exec(errorInstance.message)?.[1] : undefined
   expect(check).toBeDefined()
   expect(check).not.toBe('UNKNOWN')
   return check
 }
 
-it.each(sampleBugs(FOUND_BY_CLIENTS))('finds %s from wrong or missing responses alone', (id) => {
-  expectFinding(asClientsSeeIt(catalogue[id].variation))
+it.each(sampleBugs(FOUND_BY_CLIENTS))('finds %s from wrong or missing responses alone', async (id) => {
+  await expectFinding(asClientsSeeIt(catalogue[id].variation))
 })
 
-it.each(inFullRun(...RARELY_SEEN_BY_CLIENTS))('finds %s from the responses alone in a longer search', (id) => {
-  expectFinding(asClientsSeeIt(catalogue[id].variation), LONG_SEARCH_RUNS)
+it.each(inFullRun(...RARELY_SEEN_BY_CLIENTS))('finds %s from the responses alone in a longer search', async (id) => {
+  await expectFinding(asClientsSeeIt(catalogue[id].variation), LONG_SEARCH_RUNS)
 })
 
-it.each(sampleBugs(FOUND_WITH_CHECKERS))('finds %s with the checkers', (id) => {
-  expectFinding(withBug(catalogue[id].variation))
+it.each(sampleBugs(FOUND_WITH_CHECKERS))('finds %s with the checkers', async (id) => {
+  await expectFinding(withBug(catalogue[id].variation))
 })
 
-it('finds a sync without confirmation from the responses alone (READ-2)', () => {
-  expect(expectFinding(asClientsSeeIt(faults['leader answers a sync without confirmation']))).toBe('READ-2')
+it('finds a sync without confirmation from the responses alone (READ-2)', async () => {
+  expect(await expectFinding(asClientsSeeIt(faults['leader answers a sync without confirmation']))).toBe('READ-2')
 })
 
-it('finds a resumed session that misses its interrupted write (SESS-8)', () => {
-  expect(expectFinding(withBug(faults['leader resumes a session without confirmation']))).toBe('SESS-8')
+it('finds a resumed session that misses its interrupted write (SESS-8)', async () => {
+  expect(await expectFinding(withBug(faults['leader resumes a session without confirmation']))).toBe('SESS-8')
 })
 
 it('lists most bugs of the museum', () => {

@@ -10,7 +10,7 @@
  * After a failure, fast-check removes commands while the test still fails, and prints the rest with its seed. To replay
  * seed 7, run `ZAB_SEED=7 npx vitest run model-based.test`. `zab fuzz` is the long-running form of these commands.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { it } from 'vitest'
 import { checkWithZxids } from '../../model/consistency/check.js'
 import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
@@ -115,9 +115,9 @@ export const behavesLikeTheModel = (
   })
 
 /** `unbiased` stops fast-check from preferring the shortest lists of commands. */
-export const BUDGET = { numRuns: 50, unbiased: true }
+export const BUDGET = { numRuns: 50, plugins: [fc.unbiased()] }
 
-it('responds like the sequential model under concurrency, crashes, restarts and partitions', () => {
+it('responds like the sequential model under concurrency, crashes, restarts and partitions', async () => {
   const classify = cover({ hasConcurrentClients: 50, hasUnknownOutcome: 50, hasLeaderChange: 40 })
   const inspect = ({ calls, commits = [] }: History): void => {
     const requests = calls.filter(({ operation }) => operation.op !== 'createSession')
@@ -133,5 +133,5 @@ it('responds like the sequential model under concurrency, crashes, restarts and 
       hasLeaderChange: new Set(commits.map(({ zxid }) => zxid.epoch)).size > 1,
     })
   }
-  fc.assert(behavesLikeTheModel(makeCheckedWorld, inspect), BUDGET)
+  await fc.assert(behavesLikeTheModel(makeCheckedWorld, inspect), BUDGET)
 })

@@ -61,9 +61,9 @@ const queueReadsBehindWrite = (ensemble: Ensemble, reads: number, length: number
 }
 
 describe('responses queued behind a write', () => {
-  it('all arrive in order and in bounded batches, whatever their number and size', { tags: 'gate' }, () => {
+  it('all arrive in order and in bounded batches, whatever their number and size', { tags: 'gate' }, async () => {
     const classify = cover({ isLimitedByCount: 10, isLimitedByBytes: 25 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.record({
           reads: fc.nat(60),

@@ -2,7 +2,7 @@
  * Tests that a leader, a follower and a restarted server reach the same state. Some of the leader's proposals are
  * truncated, and restarts use both exact and fuzzy snapshots. One parent has enough children for in-place updates.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_COUNTER, MAX_EPOCH, zxid } from '../../src/core/zxid.js'
 import { OPEN, READ_ONLY } from '../../src/service/acl.js'
@@ -21,6 +21,7 @@ import type { MultiOperation, WriteRequest } from '../../src/service/request.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import { value } from '../support/decoded.js'
 import { cover } from '../support/cover.js'
+import { runDetails } from '../support/run-details.js'
 
 /** Uses zxids whose epoch and counter reach or exceed the signed 32-bit limit. */
 const FIRST_COUNTER = MAX_COUNTER - 1000
@@ -163,17 +164,17 @@ const agrees = (skipped: number, classify?: (situations: { readonly hasRepeatedA
   })
 
 describe('replicas', () => {
-  it('reach the same state by leading, following or restarting', () => {
-    fc.assert(agrees(0, cover({ hasRepeatedAndNewEntries: 35 })), { numRuns: 20 })
+  it('reach the same state by leading, following or restarting', async () => {
+    await fc.assert(agrees(0, cover({ hasRepeatedAndNewEntries: 35 })), { numRuns: 20 })
   })
 
-  it('diverge if an injected bug skips a transaction during log replay', () => {
-    expect(fc.check(agrees(1), { numRuns: 25, seed: 1, endOnFailure: true }).failed).toBe(true)
+  it('diverge if an injected bug skips a transaction during log replay', async () => {
+    expect((await runDetails(agrees(1), { numRuns: 25, seed: 1, endOnFailure: true })).failed).toBe(true)
   })
 })
 
 describe('a multi that the leader has prepared', () => {
-  it("has the state, results and changes that a follower gets, and leaves the leader's earlier state intact", () => {
+  it("has the state, results and changes that a follower gets, and leaves the leader's earlier state intact", async () => {
     const classify = cover({ hasLongMulti: 30, hasLateFailure: 10 })
     const property = fc.property(commands(40), (all) => {
       const steps = run(all)
@@ -193,7 +194,7 @@ describe('a multi that the leader has prepared', () => {
         hasLateFailure: firstErrors.some((index) => index > 0),
       })
     })
-    fc.assert(property, { numRuns: 40 })
+    await fc.assert(property, { numRuns: 40 })
   })
 
   it('is applied once', () => {

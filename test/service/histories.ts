@@ -1,6 +1,6 @@
 /** Helpers for property tests. They generate random request sequences and compare databases. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { contentsOf } from '../../simulation/checks/fuzzy-replay.js'
 import { type Acl, OPEN } from '../../src/service/acl.js'
 import { empty } from '../../src/service/database.js'

@@ -1,5 +1,5 @@
 /** Tests that packing loses nothing, and that a tree shares no small data with its callers. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { OPEN } from '../../src/service/acl.js'
 import { MAX_PACKED_BYTES, pack, unpack } from '../../src/service/packed.js'
@@ -17,8 +17,8 @@ const stat = fc.record<PersistedStat>({
 const lengths = fc.oneof(fc.nat(MAX_PACKED_BYTES), fc.constantFrom(0, 1, MAX_PACKED_BYTES))
 const data = fc.option(lengths.chain((length) => fc.uint8Array({ minLength: length, maxLength: length })))
 
-it('unpacks the data and the stat that it packed, whatever it handles in between', () => {
-  fc.assert(
+it('unpacks the data and the stat that it packed, whatever it handles in between', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.record({ data, stat }), { maxLength: 4 }), (contents) => {
       expect(contents.map((each) => pack(each.data, each.stat)).map(unpack)).toEqual(contents)
     }),

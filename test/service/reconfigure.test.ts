@@ -1,6 +1,6 @@
 /** Tests the resulting configuration, validation order and record of reconfig requests (RECFG-1, RECFG-2). */
 // The invalid test input contains a word that the prose linter rejects.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Configuration } from '../../src/core/configuration.js'
 import { UNTRUSTED, ZERO, zxid } from '../../src/core/zxid.js'
@@ -118,8 +118,8 @@ describe('a non-incremental reconfiguration', () => {
     })
   })
 
-  it('accepts any valid set of members that have client addresses', () => {
-    fc.assert(
+  it('accepts any valid set of members that have client addresses', async () => {
+    await fc.assert(
       fc.property(ensemble, (wanted) => {
         const members = wanted.members.map(({ otherAddresses: _, ...member }, index) => ({
           ...member,

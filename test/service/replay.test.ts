@@ -2,7 +2,7 @@
  * Tests that `prepare` and `apply` agree, and that replay over a fuzzy snapshot reaches the exact state (SM-1 … SM-4).
  * Lean proves the latter for a model of the tree. These tests run the real tree, with its sessions, indexes and totals.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { takeFuzzySnapshot } from '../../simulation/checks/fuzzy-replay.js'
 import { describeDifferences } from '../../simulation/world/differences.js'
@@ -17,6 +17,7 @@ import { value } from '../support/decoded.js'
 import type { Apply, Log, Part } from './fuzzy-snapshots.js'
 import { allLogs, allSnapshots, applyCorrectly, logAfter, partsOf, skipping } from './fuzzy-snapshots.js'
 import { commands, run, view } from './histories.js'
+import { runDetails } from '../support/run-details.js'
 
 type Replay = (snapshot: Database, log: Log) => Database
 
@@ -58,7 +59,7 @@ const BUGS = [
 ] as const
 
 describe('prepare', () => {
-  it('agrees with apply on the database, the digest, the result and the changes', () => {
+  it('agrees with apply on the database, the digest, the result and the changes', async () => {
     const classify = cover({ changesTheTree: 40, fails: 3 })
     const property = fc.property(commands(40), (history) => {
       let database = empty
@@ -71,11 +72,11 @@ describe('prepare', () => {
         database = next
       }
     })
-    fc.assert(property, { numRuns: 20 })
+    await fc.assert(property, { numRuns: 20 })
   })
 
-  it('logs only records that fit the tree, as the theorem assumes', () => {
-    const random = fc.sample(commands(40), 20).map((history) => logAfter(0, run(history)))
+  it('logs only records that fit the tree, as the theorem assumes', async () => {
+    const random = (await fc.sample(commands(40), { numRuns: 20 })).map((history) => logAfter(0, run(history)))
     const parts = [...allLogs(2), ...random].flatMap(partsOf)
     expect(parts.filter((part) => !fits(part)).map(({ record }) => record)).toEqual([])
     // The same records do not fit another tree, or with an older zxid.
@@ -102,7 +103,7 @@ describe('replay of a random log', () => {
       check(value(takeFuzzySnapshot(log.start.lastProcessed, now)), log)
     })
 
-  it('is exact over a fuzzy snapshot, and over the final state (SM-1, SM-2, SM-4)', () => {
+  it('is exact over a fuzzy snapshot, and over the final state (SM-1, SM-2, SM-4)', async () => {
     const classify = cover({ hasMixedMoments: 50, deletes: 50, setsData: 50, setsAcl: 30, hasTransactionWithParts: 30 })
     const property = forSnapshots((snapshot, log) => {
       const parts = partsOf(log)
@@ -117,14 +118,14 @@ describe('replay of a random log', () => {
       for (const replay of [oneByOne(applyCorrectly), inOneDraft])
         for (const start of [snapshot, endOf(log)]) expect(differenceAfter(replay, start, log)).toBeUndefined()
     })
-    fc.assert(property, { numRuns: sized(100, 5000) })
+    await fc.assert(property, { numRuns: sized(100, 5000) })
   })
 
-  it.each(BUGS)('differs if an injected bug skips %s', (_, bug) => {
+  it.each(BUGS)('differs if an injected bug skips %s', async (_, bug) => {
     const property = forSnapshots((snapshot, log) =>
       expect(differenceAfter(oneByOne(bug), snapshot, log)).toBeUndefined(),
     )
-    expect(fc.check(property, { numRuns: 1000, endOnFailure: true }).failed).toBe(true)
+    expect((await runDetails(property, { numRuns: 1000, endOnFailure: true })).failed).toBe(true)
   })
 })
 

@@ -1,13 +1,13 @@
 /** Tests that slab-allocated arrays never overlap and that a surviving array retains little memory. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeSlab } from '../../src/service/slab.js'
 import { cover } from '../support/cover.js'
 
 describe('slab allocator', () => {
-  it('returns non-overlapping arrays of the requested length', () => {
+  it('returns non-overlapping arrays of the requested length', async () => {
     const classify = cover({ hasSharedBuffer: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 3000 }), { maxLength: 60 }), (lengths) => {
         const allocate = makeSlab()
         const arrays = lengths.map((length, index) => allocate(length).fill(index))

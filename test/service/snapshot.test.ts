@@ -1,6 +1,6 @@
 /** Tests the content and order of snapshot items, and rebuilding a database from them. */
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_COUNTER } from '../../src/core/zxid.js'
 import { OPEN, READ_ONLY } from '../../src/service/acl.js'
@@ -70,9 +70,9 @@ describe('snapshot', () => {
     })
   })
 
-  it('is read back as the same state', () => {
+  it('is read back as the same state', async () => {
     const classify = cover({ hasFiveZnodes: 30, hasEphemerals: 40, hasSessions: 10 })
-    fc.assert(
+    await fc.assert(
       fc.property(commands(40), (history) => {
         const database = run(history).at(-1)?.after ?? empty
         const { tree, ephemerals, sessions } = database
@@ -85,17 +85,21 @@ describe('snapshot', () => {
     )
   })
 
-  it('preserves any path, data, ACL and stat', () => {
-    fc.assert(
+  it('preserves any path, data, ACL and stat', async () => {
+    const next = <A>(endless: Iterator<A>): A => {
+      const result = endless.next()
+      return result.done === true ? expect.fail('the iterator has ended') : result.value
+    }
+    await fc.assert(
       fc.property(
         fc.uniqueArray(anyName, { maxLength: 20 }),
-        fc.infiniteStream(anyStat),
-        fc.infiniteStream(fc.option(fc.uint8Array({ maxLength: 300 }))),
-        fc.infiniteStream(fc.constantFrom(OPEN, READ_ONLY, [])),
+        fc.iterator(anyStat, { minLength: Infinity }),
+        fc.iterator(fc.option(fc.uint8Array({ maxLength: 300 })), { minLength: Infinity }),
+        fc.iterator(fc.constantFrom(OPEN, READ_ONLY, []), { minLength: Infinity }),
         (names, stats, datas, acls) => {
           const paths = names.flatMap((name, index) => [`/${name}`, ...(index % 3 === 0 ? [`/${name}/${name}`] : [])])
           const items = ['', ...paths].map((path): SnapshotItem => {
-            const [stat, data, acl] = [stats.next().value, datas.next().value, acls.next().value]
+            const [stat, data, acl] = [next(stats), next(datas), next(acls)]
             return { kind: 'node', path, data, acl, stat }
           })
           const restored = restore(items)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Key, SortedMap } from '../../src/service/sorted-map.js'
@@ -26,10 +26,10 @@ const keyTypes: readonly (readonly [string, (index: number) => Key])[] = [
 ]
 
 describe('a sorted map', () => {
-  it.each(keyTypes)('behaves like a Map and leaves its earlier versions unchanged, with %s keys', (_, keyOf) => {
+  it.each(keyTypes)('behaves like a Map and leaves its earlier versions unchanged, with %s keys', async (_, keyOf) => {
     const ordered = Array.from({ length: KEYS }, (_, index) => keyOf(index))
     const classify = cover({ hasLargeMap: 50 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(runs, { minLength: 8, maxLength: 16 }), (history) => {
         const versions: { readonly map: SortedMap<Key, number>; readonly model: ReadonlyMap<Key, number> }[] = []
         for (const [value, { age, isRemoval, start, stride, length }] of history.entries()) {
@@ -55,10 +55,10 @@ describe('a sorted map', () => {
     )
   })
 
-  it('leaves its earlier versions unchanged when a fork is modified in place', () => {
+  it('leaves its earlier versions unchanged when a fork is modified in place', async () => {
     const classify = cover({ shrinksLargeMap: 30 })
     const all = Array.from({ length: KEYS }, (_, key) => [key, -1] as const)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(runs, { minLength: 1, maxLength: 8 }), (changes) => {
         const first = { map: SortedMaps.fromEntries<number, number>(all), model: new Map<number, number>(all) }
         const versions = [first]
@@ -82,8 +82,8 @@ describe('a sorted map', () => {
     )
   })
 
-  it('yields the same entries in every kind of iteration', () => {
-    fc.assert(
+  it('yields the same entries in every kind of iteration', async () => {
+    await fc.assert(
       fc.property(fc.nat(300), fc.integer({ min: 1, max: 40 }), (length, limit) => {
         const pairs = Array.from({ length }, (_, key) => [key, `${key}`] as const)
         const map = SortedMaps.fromEntries(pairs.toReversed())
@@ -129,9 +129,9 @@ describe('a sorted map', () => {
   })
 })
 
-it('lists the keys that were added, removed or replaced, whether or not the maps share nodes', () => {
+it('lists the keys that were added, removed or replaced, whether or not the maps share nodes', async () => {
   const before = SortedMaps.fromEntries(Array.from({ length: KEYS }, (_, key) => [key, 0]))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(2 * KEYS), fc.option(fc.nat(1))), { maxLength: 30 }), (updates) => {
       const after = updates.reduce(
         (map, [key, value]) => (value === null ? SortedMaps.remove(map, key) : SortedMaps.set(map, key, value)),

@@ -1,6 +1,6 @@
 /** Tests that a draft gives the same result as individual updates and never mutates earlier versions of the tree. */
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { OPEN } from '../../src/service/acl.js'
 import { applyRecord, applyToDraft } from '../../src/service/apply.js'
@@ -38,11 +38,11 @@ const hasChangedNode = (before: Database, after: Database): boolean =>
     .some(([path, { stat }]) => !isDeepStrictEqual(Trees.find(after.tree, path)?.stat, stat))
 
 /** Applies two consecutive drafts and asserts that neither changes an earlier version. */
-const expectIsolatedDrafts = (
+const expectIsolatedDrafts = async (
   begin: (database: Database) => Draft,
   classify?: (situations: { readonly hasChangedNode: boolean }) => void,
-): void => {
-  fc.assert(
+): Promise<void> => {
+  await fc.assert(
     fc.property(commands(30), commands(30), commands(30), (before, first, second) => {
       const versions = [databaseOf(before)]
       for (const records of [recordsOf(first), recordsOf(second)]) {
@@ -72,23 +72,25 @@ const versionsOf = ({ root }: Trees.Tree): ReadonlyMap<string, number> =>
   new Map(Array.from(Trees.subtree('', root), ([path, { stat }]) => [path, stat.version]))
 
 describe('a draft', () => {
-  it('gives the same result as individual updates, and leaves earlier versions unchanged', () => {
-    expectIsolatedDrafts(draftOf, cover({ hasChangedNode: 30 }))
+  it('gives the same result as individual updates, and leaves earlier versions unchanged', async () => {
+    await expectIsolatedDrafts(draftOf, cover({ hasChangedNode: 30 }))
   })
 
-  it('fails the isolation check if an injected bug mutates shared znodes', () => {
+  it('fails the isolation check if an injected bug mutates shared znodes', async () => {
     const greedy = (database: Database): Draft => ({
       ...draftOf(database),
       tree: { ...Trees.draftOf(database.tree), generation: database.tree.root.generation },
     })
-    expect(() => expectIsolatedDrafts(greedy)).toThrow('Property failed')
+    await expect(expectIsolatedDrafts(greedy)).rejects.toThrow('Property failed')
   })
 
-  it('of a parent with many children behaves like a Map, whichever version it starts from', { tags: 'gate' }, () => {
+  it('of a parent with many children behaves like a Map, whichever version it starts from', {
+    tags: 'gate',
+  }, async () => {
     const classify = cover({ hasManyChildren: 40, hasFork: 40 })
     const change = fc.tuple(fc.constantFrom('insert', 'insert', 'update', 'remove'), fc.nat(600), fc.nat(9))
     const drafts = fc.array(fc.tuple(fc.nat(), fc.array(change, { maxLength: 200, size: 'max' })), { maxLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.nat(20), fc.nat(600)), drafts, (size, all) => {
         const first = treeOf(['/p', ...Array.from({ length: size }, (_, index) => `/p/${index}`)])
         const versions = [{ tree: first, model: versionsOf(first) }]
@@ -119,9 +121,9 @@ describe('a draft', () => {
 })
 
 describe('a znode', () => {
-  it('keeps correct subtree totals after a snapshot reload and further updates', () => {
+  it('keeps correct subtree totals after a snapshot reload and further updates', async () => {
     const classify = cover({ hasChangedNode: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(commands(30), commands(30), (before, then) => {
         const reloaded = databaseOf(before)
         const updated = applyAll(draftOf(reloaded), recordsOf(then))

@@ -1,5 +1,5 @@
 /** Tests which connections a change notifies, the order of notifications and the removal of one-time watches. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Sequences from '../../src/core/sequence.js'
 import { type Id, OPEN, permission } from '../../src/service/acl.js'
@@ -167,9 +167,9 @@ describe('the watch table', () => {
     return [[type === 'created' ? 'NodeCreated' : 'NodeDeleted', at], ofParent]
   }
 
-  it('behaves like a set of (kind, path, connection) triples under random operations', () => {
+  it('behaves like a set of (kind, path, connection) triples under random operations', async () => {
     const classify = cover({ hasSharedNotification: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         let table = Watches.empty
         const triples = new Map<string, Triple>()
@@ -228,9 +228,9 @@ describe('a large watch table', () => {
     paths: fc.subarray(paths, { minLength: 1 }),
   })
 
-  it('leaves its earlier versions unchanged, and keeps fewer stale entries than watches', () => {
+  it('leaves its earlier versions unchanged, and keeps fewer stale entries than watches', async () => {
     const classify = cover({ hasPass: 20, hasStaleEntry: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 10 }), (steps) => {
         const ids = [...clients]
         let [table, model] = [full, paths.map(() => clients)]

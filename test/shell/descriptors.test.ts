@@ -1,5 +1,5 @@
 // Clients must not use up the file descriptors needed for peers, logs and snapshots.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { descriptorShares } from '../../src/shell/descriptors.js'
 import { hostLimits } from '../support/limits.js'
@@ -17,8 +17,8 @@ describe('descriptorShares', () => {
     expect(descriptorShares(limit, maxCnxns, hostLimits)).toEqual(expected)
   })
 
-  it('reserves 64 descriptors for files, and gives peers half of the rest (at most 256)', () => {
-    fc.assert(
+  it('reserves 64 descriptors for files, and gives peers half of the rest (at most 256)', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 66, max: 2_000_000 }), fc.nat(3_000_000), (limit, maxCnxns) => {
         const { clients, peers } = descriptorShares(limit, maxCnxns, hostLimits)
         expect(clients + peers + 64).toBeLessThanOrEqual(limit)

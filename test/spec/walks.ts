@@ -2,7 +2,7 @@
  * Random walks over the actions of the specification. Single actions alone would rarely complete an epoch, so most
  * moves are compound, such as a whole change of leader. Any action of a move may be delayed until a later move.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { historyOf } from '../../spec/history.js'
 import { serverOf } from '../../spec/state.js'
 import { canCommit } from '../../spec/voters.js'

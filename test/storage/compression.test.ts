@@ -2,7 +2,7 @@
 import * as fs from 'node:fs'
 import * as path from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
@@ -49,25 +49,20 @@ describe('snappy', () => {
     const input = Buffer.from('/application/node-'.repeat(9000))
     const packed = await gather(compressedStream(chunks(input)))
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: packed.length }), async (at) => {
+      fc.property(fc.integer({ min: 1, max: packed.length }), async (at) => {
         const pieces = chunks(packed.subarray(0, at), packed.subarray(at))
         expect((await gather(uncompressedStream(pieces))).equals(input)).toBe(true)
       }),
       { numRuns: 30 },
     )
     await fc.assert(
-      fc.asyncProperty(
-        fc.nat(packed.length - 1),
-        fc.integer({ min: 1, max: 255 }),
-        fc.boolean(),
-        async (at, by, isCut) => {
-          const damaged = Buffer.from(isCut ? packed.subarray(0, at) : packed)
-          if (!isCut) damaged[at] = (damaged[at] ?? 0) ^ by
-          await gather(uncompressedStream(chunks(damaged))).catch((error: unknown) =>
-            expect(error).toBeInstanceOf(SnappyError),
-          )
-        },
-      ),
+      fc.property(fc.nat(packed.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), async (at, by, isCut) => {
+        const damaged = Buffer.from(isCut ? packed.subarray(0, at) : packed)
+        if (!isCut) damaged[at] = (damaged[at] ?? 0) ^ by
+        await gather(uncompressedStream(chunks(damaged))).catch((error: unknown) =>
+          expect(error).toBeInstanceOf(SnappyError),
+        )
+      }),
     )
   })
 })

@@ -1,5 +1,5 @@
 /** Compares the classification of a log's tail with what happened to it: flipped bits, or a crash (RECV-11). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
 import { OPEN } from '../../src/service/acl.js'
@@ -153,7 +153,7 @@ test('accepts any crash during a batch of any transactions', async () => {
     { minLength: 1, maxLength: 8 },
   )
   await fc.assert(
-    fc.asyncProperty(payloads, fc.nat(SECTOR - 1), fc.nat(), fc.nat(7), async (batch, offset, cut, lost) => {
+    fc.property(payloads, fc.nat(SECTOR - 1), fc.nat(), fc.nat(7), async (batch, offset, cut, lost) => {
       const bytes = framed(...batch)
       const kept = crashed(bytes, offset, bytes.length - (cut % bytes.length), lost)
       classify({ losesSector: sectorsOf(kept, offset).some(isZero), endsInRecord: kept.at(-1) !== 0x42 })

@@ -1,5 +1,5 @@
 /** Tests that `cover` can fail a test, and that generators reach their stated maximum. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { cover } from './cover.js'
 
@@ -22,6 +22,6 @@ it.each<readonly [string, fc.Arbitrary<Iterable<unknown>>]>([
   ['strings', fc.string({ maxLength: 40 })],
   ['dictionaries', fc.dictionary(fc.nat().map(String), fc.nat(), { maxKeys: 40 }).map(Object.keys)],
   ['commands', fc.commands([command], { maxCommands: 40 })],
-])('fast-check generates %s near their stated maximum size', (_, values) => {
-  expect(Math.max(...fc.sample(values, 50).map((value) => [...value].length))).toBeGreaterThan(25)
+])('fast-check generates %s near their stated maximum size', async (_, values) => {
+  expect(Math.max(...(await fc.sample(values, { numRuns: 50 })).map((value) => [...value].length))).toBeGreaterThan(25)
 })

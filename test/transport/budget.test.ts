@@ -1,5 +1,5 @@
 // Tests accounting and eviction in a shared memory budget.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeBudget } from '../../src/transport/budget.js'
 
@@ -15,9 +15,9 @@ describe('a budget', () => {
     expect(budget.total()).toBe(5)
   })
 
-  it('tracks total usage and keeps it within the limit', () => {
+  it('tracks total usage and keeps it within the limit', async () => {
     const step = fc.record({ holder: fc.nat(4), bytes: fc.nat(30) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const held = new Map<number, number>()
         const budget = makeBudget<number>(50, (largest) => {

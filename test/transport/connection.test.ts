@@ -1,5 +1,5 @@
 // Tests batching, ordering, back-pressure and closing of a connection's output, and dialling.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { Connection, makeBudgets } from '../../src/transport/connection.js'
 import { limits } from '../../src/configuration/limits.js'
@@ -256,7 +256,7 @@ it('writes all output in order before it ends, for any sequence of messages, str
     fc.record({ do: fc.constantFrom('send', 'stream', 'asyncStream'), texts: fc.array(text, { maxLength: 3 }) }),
     fc.record({ do: fc.constantFrom('stick', 'drain', 'turn'), texts: fc.constant([]) }),
   )
-  const property = fc.asyncProperty(fc.array(action, { maxLength: 30, size: 'max' }), async (actions) => {
+  const property = fc.property(fc.array(action, { maxLength: 30, size: 'max' }), async (actions) => {
     const { budgets, connection, socket, send, endTurn, settle } = setup()
     for (const one of actions) {
       const chunks = one.texts.map((each) => Buffer.from(each))

@@ -1,5 +1,5 @@
 /** fast-check generators for every type that has a wire encoding. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { NO_SERVER } from '../../src/core/configuration.js'
 import type { Notification } from '../../src/core/message.js'
 import { MINIMAL, UNTRUSTED, ZERO, zxid } from '../../src/core/zxid.js'

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import * as asn1 from 'asn1js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { subjectOf } from '../../src/wire/certificate.js'
@@ -57,15 +57,15 @@ describe('subjectOf', () => {
     expect(isLeft(result) ? undefined : result.right).toBe(printed)
   })
 
-  it('rejects truncated certificates and never throws on corrupt input', () => {
+  it('rejects truncated certificates and never throws on corrupt input', async () => {
     const bytes = derOf('/CN=bob')
     for (let length = 0; length < bytes.length; length += 1)
       expect(isLeft(subjectOf(asn1, bytes.subarray(0, length)))).toBe(true)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, byte) => {
         subjectOf(asn1, bytes.with(at, byte))
       }),
     )
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (some) => void subjectOf(asn1, some)))
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (some) => void subjectOf(asn1, some)))
   })
 })

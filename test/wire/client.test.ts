@@ -1,5 +1,5 @@
 // Tests that client protocol messages round-trip and match ZooKeeper's encoding.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import { UNTRUSTED, ZERO, zxid } from '../../src/core/zxid.js'

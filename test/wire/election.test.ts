@@ -1,5 +1,5 @@
 // Tests election handshakes and notifications in every format that ZooKeeper accepts.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import { MINIMAL_VOTE } from '../../src/core/vote.js'

@@ -1,5 +1,5 @@
 /** Tests the order and the memory of frames that wait. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { FrameSplitter } from '../../src/wire/frame.js'
@@ -11,10 +11,10 @@ const framesOf = (contents: readonly (readonly number[])[]): readonly Uint8Array
   return getOrElseW(() => [])(new FrameSplitter(10).split(bytes.subarray(1)))
 }
 
-it('returns the frames in order, except for those that were taken from the newest read', () => {
+it('returns the frames in order, except for those that were taken from the newest read', async () => {
   const contents = fc.array(fc.array(fc.nat(255), { maxLength: 3 }), { minLength: 1, maxLength: 5 })
   const classify = cover({ hasTaken: 50 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(contents, fc.nat(4)), { minLength: 2, maxLength: 8 }), (reads) => {
       const queue = new FrameQueue()
       const model: number[][] = []

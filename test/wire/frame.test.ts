@@ -1,6 +1,6 @@
 // Tests that frames are reassembled in order from arbitrary chunks, and that invalid lengths are rejected early.
 // Also tests that StreamBuffer releases large buffers and rarely reallocates.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, test } from 'vitest'
 import { FrameSplitter, RecordStream, StreamBuffer } from '../../src/wire/frame.js'
@@ -19,10 +19,10 @@ test('returns the same frames for any chunking of a stream', () =>
     }),
   ))
 
-test('returns the same long frames for any mix of long and short chunks, and counts the pending bytes', () => {
+test('returns the same long frames for any mix of long and short chunks, and counts the pending bytes', async () => {
   const lengths = fc.array(fc.constantFrom(0, 5, 8188, 30_000, 60_000), { minLength: 1, maxLength: 4 })
   const sizes = fc.array(fc.constantFrom(1, 3, 8191, 8192, 8192, 20_000), { minLength: 8, maxLength: 30 })
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, sizes, (lengths, sizes) => {
       const frames = lengths.map((length) => new Uint8Array(length).map((_, index) => index % 251))
       const stream = concat(frames.map(framed))

@@ -1,5 +1,5 @@
 /** Tests that JSON decoding reports each invalid value with its path and never throws. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
@@ -98,8 +98,8 @@ describe('readJson', () => {
     expect(drawing.decode(value)).toHaveProperty('left.length', 4)
   })
 
-  it('never throws', () => {
-    fc.assert(
+  it('never throws', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         readJson(drawing, text)
       }),
@@ -108,9 +108,9 @@ describe('readJson', () => {
   })
 })
 
-it('limits the nesting, and ignores the brackets in strings', () => {
+it('limits the nesting, and ignores the brackets in strings', async () => {
   const text = fc.string({ unit: fc.constantFrom('[', ']', '{', '"', '\\'), maxLength: 6 })
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.constantFrom(0, 1), (first, excess) => {
       const inner = MAX_JSON_LEVELS - 1 + excess
       const json = `[${JSON.stringify(first)},${'['.repeat(inner)}${']'.repeat(inner)},[]]`

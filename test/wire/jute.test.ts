@@ -1,5 +1,5 @@
 // Tests that codecs round-trip values, that the first error is kept, and that counts and lengths are validated.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { adler32 } from '../../src/wire/log.js'
 import { showWireError } from '../../src/wire/error.js'
@@ -9,7 +9,7 @@ import { messageWith } from '../support/messages.js'
 import { anyZxid, data, int, long, serverId, text, timeMs } from './arbitraries.js'
 import { encoded, fromHex, toHex, value } from './support.js'
 
-const roundTrip = <A>(values: fc.Arbitrary<A>, codec: J.Codec<A>): void =>
+const roundTrip = <A>(values: fc.Arbitrary<A>, codec: J.Codec<A>): Promise<void> =>
   fc.assert(
     fc.property(values, (each) => {
       const reader = new Reader(encoded((writer) => codec.write(writer, each)))

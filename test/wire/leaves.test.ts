@@ -1,5 +1,5 @@
 /** Tests that the fast path for runs of siblings gives the same results as the general path. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it, vi } from 'vitest'
 import { ZERO } from '../../src/core/zxid.js'
@@ -97,16 +97,17 @@ const decode = (fold: typeof databaseFold, bytes: Uint8Array, chunkBytes: number
 it.each([
   ['intact', trees.map(encode)],
   ['damaged', damaged],
-])('gives the same tree, digest or error on both paths for %s snapshots', (_, snapshots) => {
+])('gives the same tree, digest or error on both paths for %s snapshots', async (_, snapshots) => {
   const [fast, general] = [{ ...databaseFold }, { ...databaseFold }]
   delete general.addLeaves
   const addLeaves = vi.spyOn(fast, 'addLeaves')
-  fc.assert(
+  await fc.assert(
     fc.property(
       snapshots,
       mostly(fc.integer({ min: 300, max: 5000 }), 7),
       mostly(fc.constant<number>(4000), 100),
-      (...input) => {
+      (bytes, chunkBytes, limit) => {
+        const input = [bytes, chunkBytes, limit] as const
         expect(decode(fast, ...input)).toEqual(decode(general, ...input))
       },
     ),

@@ -1,6 +1,6 @@
 // Tests that log records round-trip, and that the scanner distinguishes a torn tail from corruption.
 import { deflateSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   adler32,
@@ -186,9 +186,9 @@ describe('damaged logs', () => {
   })
 })
 
-test('adler32 matches zlib for data of several blocks', () => {
+test('adler32 matches zlib for data of several blocks', async () => {
   const data = fc.uint8Array({ maxLength: 7000, size: 'max' })
-  fc.assert(
+  await fc.assert(
     fc.property(data, (bytes) => {
       // A zlib stream ends with the checksum of its content.
       expect(adler32(bytes)).toBe(deflateSync(bytes).subarray(-4).readUint32BE())
@@ -197,8 +197,8 @@ test('adler32 matches zlib for data of several blocks', () => {
   )
 })
 
-test('checksumsIn matches adler32 for any range', () => {
-  fc.assert(
+test('checksumsIn matches adler32 for any range', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 500 }), fc.nat(500), fc.nat(500), (bytes, one, other) => {
       const [start, end] = [Math.min(one, other, bytes.length), Math.min(Math.max(one, other), bytes.length)]
       expect(checksumsIn(bytes)(start, end)).toBe(adler32(bytes, 1, start, end))

@@ -1,6 +1,6 @@
 /** Tests the epoch and myid files against Apache ZooKeeper's output and against invalid input. */
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { decodeEpoch, decodeMyId, encodeEpoch } from '../../src/wire/number-file.js'
@@ -15,8 +15,8 @@ describe('epoch files', () => {
     expect(isLeft(epoch) ? undefined : encodeEpoch(epoch.right)).toEqual(recorded)
   })
 
-  it('round-trip any epoch and are written without a newline', () => {
-    fc.assert(
+  it('round-trip any epoch and are written without a newline', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 0x7fffffff }), (epoch) => {
         expect(decodeEpoch(encodeEpoch(epoch))).toEqual(right(epoch))
         expect(encodeEpoch(epoch)).not.toContain(0x0a)
@@ -28,10 +28,10 @@ describe('epoch files', () => {
     expect(decodeEpoch(bytesOf(' 2147483647\r\n'))).toEqual(right(0x7fffffff))
   })
 
-  it('are rejected if their content is not a valid epoch', () => {
+  it('are rejected if their content is not a valid epoch', async () => {
     for (const text of ['', '-1', '2147483648', '1e3', '0x10', '1 2', 'one', '99999999999'])
       expect(isLeft(decodeEpoch(bytesOf(text))), text).toBe(true)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), (bytes) => {
         const epoch = decodeEpoch(bytes)
         expect(isLeft(epoch) || (Number.isInteger(epoch.right) && epoch.right >= 0)).toBe(true)

@@ -1,5 +1,5 @@
 // Tests the sanitizing of untrusted text, which appears in `zab start` output and in four-letter word responses.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeScreen, type ScreenKind } from '../../tools/cli/start/screen.js'
 import { firstSample } from '../../tools/cli/start/status.js'
@@ -20,8 +20,8 @@ const render = (kind: ScreenKind): string => {
 }
 
 describe('untrusted text', () => {
-  it('does not have any unprintable characters after plainLine or plainLines', () => {
-    fc.assert(
+  it('does not have any unprintable characters after plainLine or plainLines', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 1, max: 50 }), (text, maxLength) => {
         expect(plainLine(text, maxLength)).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u)
         expect(plainLine(text, maxLength).length).toBeLessThan(maxLength + 30)

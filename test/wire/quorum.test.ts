@@ -1,5 +1,5 @@
 // Tests the quorum packet codecs: round trips, time and memory bounds, byte layout and invalid input.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import { ZERO, zxid } from '../../src/core/zxid.js'

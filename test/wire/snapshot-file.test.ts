@@ -1,7 +1,7 @@
 // Tests that snapshot files round-trip for any chunking, and that any changed byte is detected.
 import { Readable } from 'node:stream'
 import ADLER32 from 'adler-32'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'

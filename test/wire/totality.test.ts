@@ -1,5 +1,5 @@
 // Tests that decoders never throw on random or corrupt input, and that the input size bounds the result size.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
@@ -58,7 +58,7 @@ const sizeOf = (result: unknown): number => {
   return Object.values(result).reduce<number>((sum, each) => sum + sizeOf(each), 0)
 }
 
-const total = (input: fc.Arbitrary<Uint8Array>, decode: (bytes: Uint8Array) => unknown): void =>
+const total = (input: fc.Arbitrary<Uint8Array>, decode: (bytes: Uint8Array) => unknown): Promise<void> =>
   fc.assert(
     fc.property(input, (bytes) => {
       // The constant term of the bound covers error texts and tags. The multiplier covers transactions, which also keep

@@ -1,5 +1,5 @@
 // Tests that transactions round-trip and match Apache ZooKeeper's encoding.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, test } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'

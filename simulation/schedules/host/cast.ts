@@ -1,5 +1,5 @@
 /** Draws the parts that the servers play in each round: the victims of damage, and the absent ones. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { zooCfgOf } from '../../host/ensemble/installation.js'
 import { objects } from '../combinators.js'

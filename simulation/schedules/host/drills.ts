@@ -1,5 +1,5 @@
 /** Draws the episodes that aim faults at paths which random timing rarely reaches. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { HostCommand, JoinUnit } from '../../host/schedule/schedule.js'
 import type { AnyFault } from '../../world/faults.js'

@@ -1,5 +1,5 @@
 /** Draws the faults that strike a running ensemble at a random moment. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { HostCommand } from '../../host/schedule/schedule.js'
 import { hostCommand } from '../../host/schedule/codec.js'

@@ -1,5 +1,5 @@
 /** Draws runs of `zab init` and `zab member`, and the faults that accompany them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type {
   Colleague,

@@ -1,5 +1,5 @@
 /** Draws one round, and the conditions that outlast all rounds. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { FIREWALL_IDLE_MS } from '../../host/checks/final-phase.js'
 import type { HostCommand } from '../../host/schedule/schedule.js'

@@ -1,5 +1,5 @@
 /** Draws a runbook for the operator, with its slips and power cuts. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { COMMAND_FAULTS } from '../../host/schedule/faults.js'
 import { type CommandFault, OMISSIONS, type Operation, type Repetition } from '../../host/schedule/schedule.js'

@@ -1,5 +1,5 @@
 /** Draws the size of an ensemble, its settings and its limits. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RECOMMENDED_TIMINGS } from '../../../src/configuration/generated.js'
 import { zooCfgOf } from '../../host/ensemble/installation.js'
 import { FREQUENT_PURGES } from '../../host/ensemble/promises.js'

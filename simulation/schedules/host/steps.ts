@@ -1,5 +1,5 @@
 /** The small steps from which the episodes of a schedule are built. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { type Damage, DAMAGE_FAULTS, type HostCommand } from '../../host/schedule/schedule.js'
 import type { AnyFault } from '../../world/faults.js'

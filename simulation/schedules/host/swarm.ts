@@ -1,5 +1,5 @@
 /** Selects the faults that one schedule may contain. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { GENERATED_RUNBOOKS, type HostCommand } from '../../host/schedule/schedule.js'
 import { faultsOf } from '../../host/schedule/faults.js'
 import { type AnyFault, hostFaultGroups } from '../../world/faults.js'

@@ -5,7 +5,7 @@
  * `wait` takes a time or a range in milliseconds, and `slowDisk` a slowdown factor. A `cut` link holds back quorum
  * messages until `heal`.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { objects } from '../combinators.js'
 import type { Episode, Workload } from '../episodes.js'
 import { append, crash, cut, either, episodes, flush, heal, isolate, maybe, moveClient } from '../episodes.js'

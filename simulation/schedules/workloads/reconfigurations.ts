@@ -1,5 +1,5 @@
 /** A workload in which reconfigurations are interrupted, truncated, completed by a new leader or sent back to back. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Command, Port, Reconfiguration } from '../../world/command.js'
 import { joinersOf, serversOf, votersOf } from '../../world/options.js'

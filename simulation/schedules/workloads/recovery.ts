@@ -5,7 +5,7 @@
  * `wait` takes a time or a range in milliseconds, and `slowDisk` a slowdown factor. A `cut` link holds back quorum
  * messages until `heal`.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { votersOf } from '../../world/options.js'
 import { between, objects } from '../combinators.js'

@@ -5,7 +5,7 @@
  * A *raw client* sends protocol requests directly, and its *slot* is its index. An *episode* generates a short sequence
  * of commands, in which nested arrays run in order.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ANYONE, permission } from '../../../src/service/acl.js'
 import { RAW_CLIENTS } from '../../world/clients/raw-client.js'
 import type { ClientAction } from '../../world/command.js'

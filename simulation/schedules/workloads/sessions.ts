@@ -1,5 +1,5 @@
 /** Workloads for sessions, syncs and watches (SESS-6). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { libraries } from '../../world/command.js'
 import { between, objects } from '../combinators.js'
 import type { Episode, Participants, Steps } from '../episodes.js'

@@ -1,6 +1,6 @@
 /** Tests `Client.lock`, mostly on a simulated ensemble. test/interop/client.test.ts runs it on Apache ZooKeeper. */
 import { getEventListeners, once } from 'node:events'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Ensemble, EnsembleOptions, Fault } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble } from '../../../simulation/testing/index.js'
@@ -16,6 +16,7 @@ import { cover } from '../../support/cover.js'
 import { messageWith } from '../../support/messages.js'
 import type { ScriptedSession } from './scripted-session.js'
 import { connected, DATA, track } from './scripted-session.js'
+import { runDetails } from '../../support/run-details.js'
 
 const PATH = '/locks/job'
 
@@ -561,7 +562,7 @@ describe('under random faults', { tags: 'gate' }, () => {
     check: (seen: Awaited<ReturnType<typeof contend>>) => void,
     take = acquire,
   ) =>
-    fc.asyncProperty(arbitraries(fc).scenario(), lateFaults, async ({ seed, faults }, late) =>
+    fc.property(arbitraries(fc).scenario(), lateFaults, async ({ seed, faults }, late) =>
       check(await contend({ ...options, seed }, [...faults, ...late], take)),
     )
   const runs = { seed: SEED, numRuns: sized(50, 600) }
@@ -594,7 +595,7 @@ describe('under random faults', { tags: 'gate' }, () => {
     ['EXCLUSION', changed(() => ({ signal: new AbortController().signal }))],
     ['LEFTOVER', (client, options) => acquire(client, options).finally(() => client.mkdirp(`${PATH}/x`).catch(codeOf))],
   ])('detects an injected fault that violates %s', async (name, take) => {
-    const { errorInstance } = await fc.check(property(LONG, requireExclusion, take), { seed: 1, endOnFailure: true })
+    const { errorInstance } = await runDetails(property(LONG, requireExclusion, take), { seed: 1, endOnFailure: true })
     expect(String(errorInstance)).toContain(name)
   })
 })

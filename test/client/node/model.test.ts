@@ -4,7 +4,7 @@
  */
 import { getEventListeners } from 'node:events'
 import { setImmediate as nextTask } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { ApplicationSession } from '../../../src/client/api/application-session.js'
 import { SessionClient } from '../../../src/client/api/session-client.js'
@@ -15,6 +15,7 @@ import { nodeTransport } from '../../../src/client/node/node-transport.js'
 import { globalClock } from '../../../src/host/runtime/clock.js'
 import { clientNetwork } from '../../../src/transport/node/network.js'
 import { PATH, ScriptedServer } from './scripted-server.js'
+import { runDetails } from '../../support/run-details.js'
 
 const SESSION_MS = 3000
 const OPTIONS = {
@@ -216,7 +217,7 @@ const audit = command('audit', async (model, real) => {
 type Fault = (transport: ClientTransport) => Partial<ClientTransport>
 
 const property = (fault: Fault = () => ({})) =>
-  fc.asyncProperty(fc.commands([step], { maxCommands: 40, size: 'max' }), async (commands) => {
+  fc.property(fc.commands([step], { maxCommands: 40, size: 'max' }), async (commands) => {
     vi.clearAllTimers()
     const [model, server] = [new Model(), new ScriptedServer()]
     const transport = nodeTransport([{ host: '127.0.0.1', port: 1 }], OPTIONS, clientNetwork(server.dial), globalClock)
@@ -271,6 +272,6 @@ it.each<readonly [string, Fault]>([
   ['TIMERS', keepsTimers],
   ['EXPIRY', hidesExpiry],
 ])('detects an injected fault that violates %s', async (message, fault) => {
-  const { errorInstance } = await fc.check(property(fault), { seed: 2, numRuns: 300, endOnFailure: true })
+  const { errorInstance } = await runDetails(property(fault), { seed: 2, numRuns: 300, endOnFailure: true })
   expect(errorInstance).toMatchObject({ message })
 })

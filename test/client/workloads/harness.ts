@@ -2,7 +2,7 @@
  * Fuzzes the client's recipes. A workload uses a recipe under faults and records a history, and its checker judges that
  * history. This file supplies simulated servers, and test/interop/recipes.test.ts supplies Apache ZooKeeper.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { Scenario } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble } from '../../../simulation/testing/index.js'
@@ -68,7 +68,7 @@ export const fuzzWorkload = <Recipe, History>(workload: Workload<Recipe, History
   const { run, check, situations } = workload
   const fuzz = (recipe: Recipe, numRuns: number, inspect: (history: History) => void): Promise<void> =>
     fc.assert(
-      fc.asyncProperty(arbitraries(fc).scenario(), (scenario) =>
+      fc.property(arbitraries(fc).scenario(), (scenario) =>
         simulate(scenario, async (stage) => {
           inspect(await run(stage, recipe))
         }),
@@ -91,7 +91,7 @@ export const fuzzWorkload = <Recipe, History>(workload: Workload<Recipe, History
   )
 
   it.each(Object.entries(workload.bugs))('reports a bug that %s', { tags: 'gate' }, async (_, [violation, recipe]) => {
-    for (const scenario of fc.sample(arbitraries(fc).scenario(), { numRuns: MAX_RUNS_PER_BUG, seed: SEED }))
+    for (const scenario of await fc.sample(arbitraries(fc).scenario(), { numRuns: MAX_RUNS_PER_BUG, seed: SEED }))
       if (check(await simulate(scenario, (stage) => run(stage, recipe))).includes(violation)) return
     expect.unreachable(`none of ${MAX_RUNS_PER_BUG} runs shows ${violation}`)
   })

@@ -1,5 +1,5 @@
 /** Tests elections among servers that have logged different configurations (RECFG-7, ELEC-9). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as Votes from '../../../src/core/vote.js'
 import { ensembleOf, Network } from '../support/network.js'
@@ -150,7 +150,7 @@ describe('replies', () => {
     expect(recipients(start().receivesVote(9, vote(9), round, state, OWN))).toEqual(expected)
   })
 
-  it('end, whichever configurations and rounds the servers have', () => {
+  it('end, whichever configurations and rounds the servers have', async () => {
     const ids = [1, 2, 3, 4]
     const voters = fc.subarray(ids, { minLength: 1 })
     const servers = fc.record({
@@ -171,6 +171,6 @@ describe('replies', () => {
       for (const timer of ['election.resend', 'election.finalize', 'election.resend'] as const)
         for (const id of ids) network.fire(id, timer).settle()
     })
-    holds(becomesIdle, 300)
+    await holds(becomesIdle, 300)
   })
 })

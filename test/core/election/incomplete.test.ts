@@ -281,8 +281,8 @@ describe('ELEC-10 in an ensemble', () => {
   const orders = fc.array(fc.nat(), { maxLength: 100, size: 'max' })
   const runs = { numRuns: 40 }
 
-  it('bootstraps in any message order', () => {
-    fc.assert(
+  it('bootstraps in any message order', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), orders, (count, order) => {
         const network = electInOrder(ensembleWith(idsUpTo(count).map(() => empty)), order)
         expect(network.isServing()).toBe(true)
@@ -292,9 +292,9 @@ describe('ELEC-10 in an ensemble', () => {
     )
   })
 
-  it('keeps the only copy of a transaction while a minority is empty, however late its votes arrive', () => {
+  it('keeps the only copy of a transaction while a minority is empty, however late its votes arrive', async () => {
     const classify = cover({ hasLateVote: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(3, 5, 7), fc.nat(), orders, (count, shift, order) => {
         // A quorum has acknowledged 1:1, and all of its members but one are wiped.
         const diskAt = (place: number): Disk =>
@@ -307,9 +307,11 @@ describe('ELEC-10 in an ensemble', () => {
     )
   })
 
-  it('waits while a quorum is empty beside a complete server, however late its votes arrive', { tags: 'gate' }, () => {
+  it('waits while a quorum is empty beside a complete server, however late its votes arrive', {
+    tags: 'gate',
+  }, async () => {
     const classify = cover({ hasLateVote: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(3, 5, 7), fc.nat(), orders, (count, index, order) => {
         const disks = idsUpTo(count).map((id) => (id === 1 + (index % count) ? diskOf(1, 1, '1:1') : empty))
         const network = ensembleWith(disks)
@@ -325,8 +327,8 @@ describe('ELEC-10 in an ensemble', () => {
     expect(rolesIn(network.elect())).toEqual(['Looking', 'Looking', 'Looking'])
   })
 
-  it('elects the data among complete voters that have never adopted an epoch', () => {
-    fc.assert(
+  it('elects the data among complete voters that have never adopted an epoch', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(empty, damaged), orders, (third, order) => {
         const network = electInOrder(ensembleWith([diskOf(0, 0, '0:1'), diskOf(0, 0), third]), order)
         for (const id of idsUpTo(3)) expect(writesAt(network, id)).toEqual(['0:1'])
@@ -346,12 +348,12 @@ describe('ELEC-10 in an ensemble', () => {
     ).toBe(leader)
   })
 
-  it('a declared quorum completes a first start despite crashes and late voters of any kind', () => {
+  it('a declared quorum completes a first start despite crashes and late voters of any kind', async () => {
     const classify = cover({ hasCrashDuringSync: 20 })
     const voting = fc.constantFrom(declared, declared, diskOf(0, 0))
     const late = fc.constantFrom(declared, empty, neverNew, diskOf(0, 0))
     const restarts = fc.array(fc.tuple(orders, fc.subarray([1, 2, 3, 4, 5])), { maxLength: 4 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(voting, voting, voting, late, late), restarts, (disks, rounds) => {
         const network = ensembleWith(disks, 3)
         let hasCrashDuringSync = false
@@ -372,10 +374,10 @@ describe('ELEC-10 in an ensemble', () => {
     )
   })
 
-  it('completes a first start after any servers crash at any point', () => {
+  it('completes a first start after any servers crash at any point', async () => {
     const classify = cover({ hasCrashDuringSync: 10 })
     const crashes = fc.array(fc.tuple(orders, fc.subarray([1, 2, 3, 4, 5])), { minLength: 1, maxLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), crashes, fc.nat(5), (count, rounds, voting) => {
         // The first servers vote at once, as empty Apache ZooKeeper servers do.
         const network = ensembleWith(idsUpTo(count).map((id) => (id < voting ? diskOf(0, 0) : empty)))

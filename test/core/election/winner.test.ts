@@ -1,5 +1,5 @@
 /** Checks which server wins an election among five, as docs/one-change-of-leader.md explains it (ELEC-3 … ELEC-6). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DurableState } from '../../../src/core/effect.js'
 import type { Rules } from '../../../src/core/rules.js'
@@ -64,15 +64,17 @@ describe('five servers that start one at a time', () => {
     expect(leaders).toEqual([undefined, undefined, undefined, undefined, 5])
   })
 
-  it('elect the best of the first three by epoch, then zxid, then id, and keep that leader', { tags: 'gate' }, () => {
-    holds(bestOfFirstQuorumLeads(rules, cover({ hasBetterLatecomer: 10, hasLoserWithHigherId: 20 })), RUNS)
+  it('elect the best of the first three by epoch, then zxid, then id, and keep that leader', {
+    tags: 'gate',
+  }, async () => {
+    await holds(bestOfFirstQuorumLeads(rules, cover({ hasBetterLatecomer: 10, hasLoserWithHigherId: 20 })), RUNS)
   })
 
-  it('elect another server if an injected bug compares only ids', () => {
+  it('elect another server if an injected bug compares only ids', async () => {
     const byId: Rules = {
       ...rules,
       premises: { ...rules.premises, 'ELEC-3.better': (offered, current) => offered.leader > current.leader },
     }
-    expect(fails(bestOfFirstQuorumLeads(byId), RUNS)).toBe(true)
+    expect(await fails(bestOfFirstQuorumLeads(byId), RUNS)).toBe(true)
   })
 })

@@ -1,5 +1,5 @@
 /** Random runs for the tests of the core. They use the simulator's world, its checks and the fuzzer's workloads. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { between, objects, sample } from '../../../simulation/schedules/combinators.js'
 import type { Episode, Workload } from '../../../simulation/schedules/episodes.js'
 import { crash, episodes, restart, slowDisk, wait } from '../../../simulation/schedules/episodes.js'

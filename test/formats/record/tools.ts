@@ -2,7 +2,7 @@
 import { copyFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type * as Museum from '../../../simulation/museum/catalogue.js'
 import type * as HostSchedules from '../../../simulation/schedules/host.js'
 import type * as Workloads from '../../../simulation/schedules/workloads/workloads.js'
@@ -36,7 +36,7 @@ const recordTokens = async (build: Build, out: string): Promise<void> => {
   }
   const options = { seed: 1, voters: 3, observers: 1, clients: 2 }
   saveReplayed('world.token', { options, commands: drawCommands(options) })
-  const schedules = fc.sample(hostSchedules({ observers: 1, faults: hostFaultNames }), { seed: 1, numRuns: 12 })
+  const schedules = await fc.sample(hostSchedules({ observers: 1, faults: hostFaultNames }), { seed: 1, numRuns: 12 })
   for (const schedule of schedules.slice(0, 1)) saveReplayed('host.token', schedule)
   // One schedule has only some kinds of command and setting.
   writeFileSync(join(out, 'host.tokens'), schedules.map((schedule) => `${packToken(schedule)}\n`).join(''))

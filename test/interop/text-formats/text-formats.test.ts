@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { chain, isLeft, isRight, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
@@ -22,28 +22,28 @@ import { value } from '../../support/decoded.js'
 import { sharedDirectory } from '../../support/ensemble.js'
 import '../../support/secrets.js'
 
-const sample = <A>(arbitrary: fc.Arbitrary<A>): readonly A[] =>
+const sample = <A>(arbitrary: fc.Arbitrary<A>): Promise<readonly A[]> =>
   fc.sample(arbitrary, { seed: SEED, numRuns: sized(300, 10_000) })
 const textsOf = (files: fc.Arbitrary<Written>): fc.Arbitrary<string> => files.map(({ text }) => text)
 
 const MEMBERS = `${[1, 2, 3].map((id) => `server.${id}=127.0.0.1:288${id}:388${id};218${id}\n`).join('')}version=1\n`
 const SPACING = [' ', '\t', '\n', '\r', '\\', '\\\n', '#', '!', '=', ':']
 
-const properties = sample(propertiesFiles)
-const jaas = sample(jaasFiles)
-const values = sample(fc.string({ unit: 'binary' }).map((text) => `/${text}à/`))
+const properties = await sample(propertiesFiles)
+const jaas = await sample(jaasFiles)
+const values = await sample(fc.string({ unit: 'binary' }).map((text) => `/${text}à/`))
 const files = {
   properties: [
     ...properties.map(({ text }) => text),
     ...values.map((text) => renderProperty('key', text)),
-    ...sample(withTypo(textsOf(propertiesFiles), SPACING)),
+    ...(await sample(withTypo(textsOf(propertiesFiles), SPACING))),
   ],
   jaas: [
     ...jaas.map(({ text }) => text),
-    ...sample(withTypo(textsOf(jaasFiles), [...SPACING, ...Array.from('"\'/*;{},@1')])),
+    ...(await sample(withTypo(textsOf(jaasFiles), [...SPACING, ...Array.from('"\'/*;{},@1')]))),
   ],
-  client: sample(withTypo(fc.constant('zookeeper.request.timeout=1\nzookeeper.client.secure = true\n'), SPACING)),
-  members: sample(withTypo(fc.constant(MEMBERS), SPACING)),
+  client: await sample(withTypo(fc.constant('zookeeper.request.timeout=1\nzookeeper.client.secure = true\n'), SPACING)),
+  members: await sample(withTypo(fc.constant(MEMBERS), SPACING)),
 }
 
 const Results = t.array(t.union([t.null, t.record(t.string, t.string)]))

@@ -1,6 +1,6 @@
 // The consistency checkers accept valid client histories and report the clause that each invalid history violates.
 import { describe, expect, it } from 'vitest'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { checkWithZxids } from '../../../model/consistency/check.js'
 import { checkCommits } from '../../../model/consistency/checkers/commits.js'
 import type { Call, Commit, History } from '../../../model/consistency/history/history.js'
@@ -149,9 +149,9 @@ describe('all checkers', () => {
       return { calls }
     })
 
-  it('accept every sequential run of the service model', () => {
+  it('accept every sequential run of the service model', async () => {
     const classify = cover({ hasReadOfWrittenNode: 25 })
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryHistory, (history) => {
         classify({
           hasReadOfWrittenNode: history.calls.some(
@@ -165,8 +165,8 @@ describe('all checkers', () => {
     )
   })
 
-  it('detect any single corrupted response', () => {
-    fc.assert(
+  it('detect any single corrupted response', async () => {
+    await fc.assert(
       fc.property(arbitraryHistory, fc.nat(), (history, choice) => {
         const index = 3 + (choice % Math.max(1, history.calls.length - 3))
         const calls = history.calls.map(

@@ -1,5 +1,5 @@
 // A malformed history gets the verdict Inconclusive and never crashes a checker.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkWithSomeZxids, checkWithZxids } from '../../../model/consistency/check.js'
 import type { Call, History } from '../../../model/consistency/history/history.js'
@@ -99,9 +99,9 @@ describe('an arbitrary history', () => {
     { requiredKeys: ['calls'] },
   )
 
-  it('never makes a checker throw', { tags: 'gate' }, () => {
+  it('never makes a checker throw', { tags: 'gate' }, async () => {
     const classify = cover({ isMalformed: 20, hasResponseToCheck: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(history, (any) => {
         const isMalformed = validateHistory(any) !== undefined
         classify({

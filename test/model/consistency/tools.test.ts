@@ -1,5 +1,5 @@
 // Compares the data structures and algorithms of the checkers with naive implementations.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { explore } from '../../../model/consistency/search/depth-first.js'
 import { isCompleted } from '../../../model/consistency/history/history.js'
@@ -12,8 +12,8 @@ import { createResult, ok, set } from './calls.js'
 const counter = fc.integer({ min: 0, max: 9 })
 
 describe('firstIndex', () => {
-  it('finds the first matching element of a sorted array', () => {
-    fc.assert(
+  it('finds the first matching element of a sorted array', async () => {
+    await fc.assert(
       fc.property(fc.array(counter), counter, (numbers, least) => {
         const sorted = numbers.toSorted((first, second) => first - second)
         expect(firstIndex(sorted, (number) => number >= least)).toBe(sorted.filter((number) => number < least).length)
@@ -23,9 +23,9 @@ describe('firstIndex', () => {
 })
 
 describe('makeMinimum', () => {
-  it('tracks the minimum and the small values across updates', () => {
+  it('tracks the minimum and the small values across updates', async () => {
     const change = fc.tuple(fc.nat(), counter)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(counter, { minLength: 1 }), fc.array(change), (values, changes) => {
         const now = [...values]
         const minimum = makeMinimum(values)
@@ -46,8 +46,8 @@ describe('makeMinimum', () => {
 })
 
 describe('takenBy', () => {
-  it('finds the first unused zxid after a given zxid', () => {
-    fc.assert(
+  it('finds the first unused zxid after a given zxid', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(counter), counter, (counters, after) => {
         const taken = takenBy(
           counters.map((each, xid) => ok(1, xid, set(1), [0, 0], each, createResult('/a'))).filter(isCompleted),

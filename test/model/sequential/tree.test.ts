@@ -1,5 +1,5 @@
 // The model's tree keeps running totals, so that no operation visits a whole subtree or all nodes of a session.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { Context } from '../../../model/sequential/context.js'
 import { write } from '../../../model/sequential/operations.js'
@@ -11,12 +11,12 @@ import { ZERO } from '../../../src/core/zxid.js'
 const PATHS = ['/a', '/a/b', '/a/b/é', '/ab']
 const sum = (numbers: readonly number[]): number => numbers.reduce((one, other) => one + other, 0)
 
-it('has the totals of a recount after any changes and undos', () => {
+it('has the totals of a recount after any changes and undos', async () => {
   const node = fc
     .tuple(fc.option(fc.uint8Array({ maxLength: 5 })), fc.constantFrom(0n, 1n, 2n))
     .map(([data, ephemeralOwner]) => ({ ...BLANK, data, ephemeralOwner }))
   const change = fc.tuple(fc.constantFrom(...PATHS), fc.option(node, { nil: undefined }), fc.constantFrom(0, 0, 0, 2))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 5, maxLength: 20 }), (changes) => {
       const tree = makeTree()
       for (const [path, next, undone] of changes) {

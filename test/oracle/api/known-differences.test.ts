@@ -1,5 +1,5 @@
 /** Tests the file of known differences, and how a run is compared with it. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import type { ApiRun } from '../../../oracle/api/assessment.js'
@@ -19,11 +19,11 @@ const violation = (id: string, scenarios: readonly string[] = [], rule = ''): Di
 })
 
 describe('a file of known differences', () => {
-  it('is read as it was written', () => {
+  it('is read as it was written', async () => {
     const textOf = (characters: string) => fc.string({ unit: fc.constantFrom(...characters), minLength: 1 })
     const names = fc.uniqueArray(textOf('a :#é').map((middle) => `a${middle}z`))
     const entry = fc.tuple(textOf('ab./+-'), names, textOf('a #\n\r\u2028'))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(entry, { selector: ([id]) => id }), (entries) => {
         const text = renderKnownDifferences(entries.map(([id, scenarios, rule]) => violation(id, scenarios, rule)))
         const expected = new Map(entries.map(([id, scenarios]) => [id, scenarios.toSorted()]))

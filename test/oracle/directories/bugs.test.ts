@@ -1,5 +1,5 @@
 /** Checks the data directories left by a crash of all servers, for correct ensembles and for known bugs. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Bug, Variation } from '../../../simulation/museum/bug.js'
 import { catalogue } from '../../../simulation/museum/catalogue.js'
@@ -34,7 +34,7 @@ it('does not find a violation in partial copies taken at different times', async
   })
   const copies = fc.uniqueArray(copy, { selector: ({ server }) => server, minLength: 2 })
   await fc.assert(
-    fc.asyncProperty(fc.nat(runs.length - 1), copies, async (run, chosen) => {
+    fc.property(fc.nat(runs.length - 1), copies, async (run, chosen) => {
       const servers = new Map(
         chosen.map(({ server, at, epochsAt, hasLog }) => {
           const filesAt = (moment: number) => [...(runs[run]?.[moment]?.servers.get(server) ?? [])]

@@ -1,6 +1,6 @@
 // Missing zxids, and values in which correct servers may differ, must not cause a false violation. The checker must
 // still detect every anomaly that the remaining evidence shows, and cite the lines that matter.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Random } from '../../../simulation/world/random.js'
 import { makeRandom } from '../../../simulation/world/random.js'
@@ -43,9 +43,9 @@ describe.each([
     return Object.values(DIALECTS).map((rewrite) => lines.map((line) => rewrite(line, random)))
   }
 
-  it('is consistent, and a value that was never written is found and cited', { tags: 'gate' }, () => {
+  it('is consistent, and a value that was never written is found and cited', { tags: 'gate' }, async () => {
     let injected = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const lines = linesOf(seed)
         for (const variant of inDialects(lines, seed)) expect(checkLines(variant)).toMatchObject({ kind: 'Consistent' })
@@ -81,9 +81,9 @@ describe('a correct history', () => {
   it.each([
     ['an abstract ensemble', abstractRun, 150],
     ['simulated servers', (seed: number) => linesOfRun({}, seed), 12],
-  ])('of %s yields no violation when zxids or responses are missing', { tags: 'gate' }, (_, linesOf, numRuns) => {
+  ])('of %s yields no violation when zxids or responses are missing', { tags: 'gate' }, async (_, linesOf, numRuns) => {
     const kinds: string[] = []
-    fc.assert(
+    await fc.assert(
       fc.property(degradation, ({ seed, headers, stats, errors, error }) => {
         const random = makeRandom(seed)
         const degrade = (line: string): string => {

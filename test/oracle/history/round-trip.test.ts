@@ -1,7 +1,7 @@
 // Everything that a recorder can write satisfies the schema, and the reader restores the same values.
 import { readFileSync } from 'node:fs'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { operationOf as modelOperationOf, resultOf as resultOfReply } from '../../../simulation/world/clients/result.js'
@@ -46,8 +46,8 @@ const history = fc
     { event: 'expired', session },
   ])
 
-it('every written event satisfies the schema and is read back', () => {
-  fc.assert(
+it('every written event satisfies the schema and is read back', async () => {
+  await fc.assert(
     fc.property(history, (events) => {
       const reading = createParsedHistory()
       for (const [index, event] of events.entries()) {
@@ -61,8 +61,8 @@ it('every written event satisfies the schema and is read back', () => {
   )
 })
 
-it('every zxid, operation and result keeps its value', () => {
-  fc.assert(
+it('every zxid, operation and result keeps its value', async () => {
+  await fc.assert(
     fc.property(wire.anyZxid, operation, result, (zxid, request, response) => {
       expect([zxidOf(show(zxid)), zxidOf(toHex(zxid))]).toEqual([zxid, zxid])
       if (request.op !== 'sync') expect(historyOperationOf(operationOf(request))).toEqual(request)

@@ -1,7 +1,7 @@
 /** docs/schemas/history.schema.json and the codec must accept exactly the same events. */
 import { readFileSync } from 'node:fs'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { readEvent } from '../../../oracle/history/codec.js'
@@ -29,9 +29,9 @@ it('the schema and the codec accept every event type', () => {
   expect(kinds.size).toBe(10)
 })
 
-it('the schema and the codec agree on mutated events', { tags: 'gate' }, () => {
+it('the schema and the codec agree on mutated events', { tags: 'gate' }, async () => {
   const outcomes = new Set<boolean>()
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...written),
       fc.nat(),

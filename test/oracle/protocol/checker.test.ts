@@ -1,6 +1,6 @@
 // The protocol checker accepts correct runs and detects known bugs from their messages.
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { EventDetail, ProtocolEvent } from '../../../oracle/protocol/event.js'
 import type { Violation } from '../../../oracle/verdict.js'
@@ -88,8 +88,8 @@ describe('the protocol checker', () => {
     })
   })
 
-  it('returns a verdict if events are dropped, repeated or swapped', () => {
-    fc.assert(
+  it('returns a verdict if events are dropped, repeated or swapped', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(events - 1),
         fc.nat(events - 1),

@@ -1,6 +1,6 @@
 /** Tests the reader of lines with any division of its input into chunks. */
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, it, vi } from 'vitest'
 import { linesOf, STANDARD_INPUT } from '../../../oracle/runners/lines.js'
 import { InputError } from '../../../src/host/small-file.js'
@@ -35,7 +35,7 @@ const chunkBytes = fc.integer({ min: 1, max: 20 })
 
 it('yields the lines of valid text, with any line end and after a byte-order mark', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       texts,
       fc.constantFrom('', '\ufeff'),
       fc.constantFrom('\n', '\r\n', '\r'),
@@ -50,7 +50,7 @@ it('yields the lines of valid text, with any line end and after a byte-order mar
 
 it('yields the lines before an invalid one, and then names its number and the encoding', () =>
   fc.assert(
-    fc.asyncProperty(texts, fc.constantFrom('\xf6', '\xc3', '\0'), chunkBytes, async (lines, invalid, size) => {
+    fc.property(texts, fc.constantFrom('\xf6', '\xc3', '\0'), chunkBytes, async (lines, invalid, size) => {
       const valid = Buffer.from(lines.map((line) => `${line}\n`).join(''))
       const bytes = Buffer.concat([valid, Buffer.from(`a${invalid}\nb\n`, 'latin1')])
       expect(await read(bytes, size)).toEqual([...lines, errorIn(lines.length + 1, 'UTF-8')])

@@ -1,5 +1,5 @@
 /** The trace checker accepts correct traces and detects injected bugs and altered traces. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Verdict } from '../../../oracle/verdict.js'
 import type { Variation } from '../../../simulation/museum/bug.js'
@@ -143,7 +143,7 @@ describe('an altered trace', () => {
 
   it('is not accepted if an event is dropped, repeated or reordered', async () => {
     await fc.assert(
-      fc.asyncProperty(at, fc.constantFrom('drop', 'repeat', 'swap'), async (index, how) => {
+      fc.property(at, fc.constantFrom('drop', 'repeat', 'swap'), async (index, how) => {
         const [one = '', next = ''] = lines.slice(index)
         fc.pre(!next.includes('"trace"'))
         const changed = {
@@ -159,7 +159,7 @@ describe('an altered trace', () => {
 
   it('is not accepted if the content or zxid of an applied transaction is changed', async () => {
     await fc.assert(
-      fc.asyncProperty(at, fc.constantFrom('content', 'zxid'), async (index, field) => {
+      fc.property(at, fc.constantFrom('content', 'zxid'), async (index, field) => {
         const text = lines[index] ?? ''
         const changed = text.replace(new RegExp(`"${field}":"([^"]*)"`), (_, old: string) =>
           field === 'content'
@@ -202,7 +202,7 @@ describe('the trace checker with partial traces', () => {
   it('does not find a violation in any part of a correct run', async () => {
     const defect = fc.option(fc.tuple(fc.constantFrom(...Object.keys(defects)), fraction), { freq: 2 })
     await fc.assert(
-      fc.asyncProperty(run, fc.tuple(defect, defect, defect), async (index, chosen) => {
+      fc.property(run, fc.tuple(defect, defect, defect), async (index, chosen) => {
         const files = (runs[index] ?? []).flatMap((lines, server) => {
           const [name, at] = chosen[server] ?? ['', 0]
           return defects[name]?.(lines, Math.floor(at * lines.length)) ?? [lines]

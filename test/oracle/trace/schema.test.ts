@@ -1,7 +1,7 @@
 /** docs/schemas/trace.schema.json and the codec must accept exactly the same lines. */
 import { readFileSync } from 'node:fs'
 import { Ajv2020 } from 'ajv/dist/2020.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { readLine } from '../../../oracle/trace/line.js'
@@ -38,8 +38,8 @@ it.each([
   expect(readLine(JSON.stringify(line))).toEqual(E.left(expect.stringContaining(`${field}:`)))
 })
 
-it('the schema and the codec agree on mutated lines', { tags: 'gate' }, () => {
-  fc.assert(
+it('the schema and the codec agree on mutated lines', { tags: 'gate' }, async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...lines),
       fc.nat(),

@@ -1,5 +1,5 @@
 /** Runs the traffic checker on the bytes of correct ensembles, of ensembles with known bugs, and on damaged bytes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ProtocolEvent } from '../../../oracle/protocol/event.js'
 import { TrafficChecker } from '../../../oracle/traffic/checker.js'
@@ -78,8 +78,8 @@ describe('the traffic of one correct run', () => {
     expect(feedAll(traffic).commits()?.length).toBeGreaterThan(0)
   })
 
-  it('yields a verdict if one byte is corrupt', () => {
-    fc.assert(
+  it('yields a verdict if one byte is corrupt', async () => {
+    await fc.assert(
       fc.property(fc.nat(chunks.length - 1), fc.nat(), fc.integer({ min: 1, max: 255 }), (at, offset, change) => {
         const corrupt = (bytes: Uint8Array) =>
           bytes.map((byte, i) => (i === offset % bytes.length ? byte ^ change : byte))

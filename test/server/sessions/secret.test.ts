@@ -1,5 +1,5 @@
 /** The decisions about the ensemble's own session secret. SESS-10. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { View } from '../../../src/server/part.js'
 import * as KnownPeers from '../../../src/server/peers/known-peers.js'
@@ -58,9 +58,9 @@ it.each([
   expect(protectsNewSessions(service, { value: OWN, isInUse })).toBe(protects)
 })
 
-it('sets and removes the mark of any id, and changes only four bits of its clock', () => {
+it('sets and removes the mark of any id, and changes only four bits of its clock', async () => {
   const sessionId = fc.tuple(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), fc.boolean())
-  fc.assert(
+  await fc.assert(
     fc.property(sessionId, fc.boolean(), ([bits, wasMarked], isMarked) => {
       const id = withMark(withMark(bits, wasMarked), isMarked)
       expect([hasMark(id), (id ^ bits) & ~(0xfn << 52n)]).toEqual([isMarked, 0n])

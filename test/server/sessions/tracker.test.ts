@@ -20,8 +20,8 @@ const expired = (sessions: SessionTracker, nowMs: number): readonly SessionId[] 
 }
 
 describe('deadlines', () => {
-  it('fall on a tick boundary, at most one tick after the timeout', () => {
-    fc.assert(
+  it('fall on a tick boundary, at most one tick after the timeout', async () => {
+    await fc.assert(
       fc.property(fc.nat(1e9), fc.nat(1e6), fc.integer({ min: 1, max: 10_000 }), (nowMs, timeoutMs, tickMs) => {
         const deadlineMs = Trackers.deadlineOf(nowMs, timeoutMs, tickMs)
         expect(deadlineMs % tickMs).toBe(0)

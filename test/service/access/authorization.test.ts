@@ -1,6 +1,6 @@
 /** Tests ACL validation, the expansion of `auth` entries and permission checks. */
 // The invalid test input contains a word that the prose linter rejects.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { addressId, ANYONE, OPEN, permission, READ_ONLY } from '../../../src/service/acl.js'
 import { expand, isAllowed, canonicalAcl } from '../../../src/service/access/authorization.js'
@@ -214,10 +214,10 @@ const client = fc.oneof(
 )
 
 describe('an ACL of any length', () => {
-  it('allows an operation if and only if one of its entries does', { tags: 'gate' }, () => {
+  it('allows an operation if and only if one of its entries does', { tags: 'gate' }, async () => {
     const classify = cover({ isAllowed: 25, isDenied: 25, hasMatchingAddress: 10 })
     const list = fc.array(fc.oneof(rangeCase, exactCase, invalidCase), { maxLength: 40, size: 'max' })
-    fc.assert(
+    await fc.assert(
       fc.property(list, fc.array(client, { maxLength: 3 }), fc.nat(31), (cases, clients, needed) => {
         const expected =
           cases.length === 0 ||

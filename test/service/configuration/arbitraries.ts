@@ -1,5 +1,5 @@
 /** Generates random configurations with all address forms, and with majority or hierarchical quorums. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Configuration, Member } from '../../../src/core/configuration.js'
 import type { QuorumSystem } from '../../../src/core/quorum.js'
 import { ZERO, zxid } from '../../../src/core/zxid.js'

@@ -1,5 +1,5 @@
 /** Tests reading configurations from reconfig transactions and from /zookeeper/config. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { zxid } from '../../../src/core/zxid.js'
 import {
@@ -22,8 +22,8 @@ const reconfigOf = (data: Uint8Array | null): Transaction =>
   transactionOf({ type: 'reconfig', path: '/zookeeper/config', data, version: -1 })
 
 describe('configurationOf', () => {
-  it('returns the proposed configuration with the version from its text', () => {
-    fc.assert(
+  it('returns the proposed configuration with the version from its text', async () => {
+    await fc.assert(
       fc.property(configuration, (value) => {
         expect(configurationOf(reconfigOf(encodeConfiguration(value)))).toEqual(value)
       }),
@@ -67,8 +67,8 @@ describe('decodeConfiguration', () => {
     expect(decodeConfiguration(bytes(`${text}${'ü'.repeat(MAX_TEXT_LENGTH / 2)}`))).toBeUndefined()
   })
 
-  it('returns undefined for random bytes', () => {
-    fc.assert(
+  it('returns undefined for random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (data) => {
         expect(decodeConfiguration(data)).toBeUndefined()
       }),

@@ -1,5 +1,5 @@
 /** Tests parsing and rendering of Java properties, including line continuations. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseProperties, renderProperties, renderProperty } from '../../../src/service/configuration/properties.js'
 
@@ -9,10 +9,10 @@ const read = (text: string): unknown => {
 }
 
 describe('properties', () => {
-  it('round-trip through ASCII if they have no surrounding whitespace', () => {
+  it('round-trip through ASCII if they have no surrounding whitespace', async () => {
     const key = fc.string({ minLength: 1, unit: 'binary' }).filter((text) => text.trim() === text)
     const value = fc.string({ unit: 'binary' }).filter((text) => text.trim() === text)
-    fc.assert(
+    await fc.assert(
       fc.property(key, value, (k, v) => {
         expect(renderProperty(k, v)).toMatch(/^[ -~]+$/)
         expect(parseProperties(renderProperty(k, v), 'x')).toMatchObject({ right: [{ key: k, value: v, line: 1 }] })

@@ -1,5 +1,5 @@
 /** Tests that valid server lines round-trip and that errors name the invalid part. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseMemberLine, parseServerLine, renderServerLine } from '../../../src/service/configuration/server-line.js'
 import { messageWith } from '../../support/messages.js'
@@ -10,8 +10,8 @@ describe('a server line', () => {
     expect(parseServerLine(1, 'a:1:2|b:3:4|a:1:2')).toEqual(parseServerLine(1, 'a:1:2|b:3:4'))
   })
 
-  it('round-trips with and without its server.N key', { tags: 'gate' }, () => {
-    fc.assert(
+  it('round-trips with and without its server.N key', { tags: 'gate' }, async () => {
+    await fc.assert(
       fc.property(ensemble, ({ members }) => {
         for (const member of members) {
           expect(parseServerLine(member.id, renderServerLine(member))).toEqual({ _tag: 'Right', right: member })

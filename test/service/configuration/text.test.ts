@@ -1,5 +1,5 @@
 /** Tests that the configuration text round-trips, matches ZooKeeper's format and is safe to parse. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
 import {
@@ -19,8 +19,8 @@ const errorOf = (text: string): string | undefined => {
 }
 
 describe('the configuration text', () => {
-  it('round-trips', () => {
-    fc.assert(
+  it('round-trips', async () => {
+    await fc.assert(
       fc.property(configuration, (value) => {
         expect(parseConfigurationText(renderConfigurationText(value))).toEqual({ _tag: 'Right', right: value })
       }),
@@ -85,7 +85,7 @@ describe('the configuration text', () => {
 })
 
 describe('untrusted configuration text', () => {
-  it('is parsed or rejected without throwing', () => {
+  it('is parsed or rejected without throwing', async () => {
     const classify = cover({ isParsed: 12, isRejected: 30 })
     const piece = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 20 }),
@@ -96,7 +96,7 @@ describe('untrusted configuration text', () => {
     const texts = fc.oneof(
       ...[piece, fc.oneof({ weight: 8, arbitrary: line }, piece)].map((part) => fc.array(part, { maxLength: 12 })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (pieces) => {
         const parsed = parseConfigurationText(pieces.join(''))
         classify({

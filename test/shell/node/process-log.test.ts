@@ -1,5 +1,5 @@
 // Tests log formatting, escaping and recovery from write failures.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { LogLevel, LogLine } from '../../../src/server/log-event.js'
 import { limits } from '../../../src/configuration/limits.js'
@@ -61,8 +61,8 @@ describe('a log line', () => {
     )
   })
 
-  it('contains only printable characters for any input', () => {
-    fc.assert(
+  it('contains only printable characters for any input', async () => {
+    await fc.assert(
       fc.property(foreign, fc.constantFrom('info', 'warn', 'error'), (text, level) => {
         const { lines, write } = recording()
         // Log the text without sanitizing it.

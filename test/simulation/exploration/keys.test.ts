@@ -1,16 +1,16 @@
 // If two different states had the same key, the search would skip one of them and all states that only it leads to.
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeKeyOf, memoize } from '../../../simulation/exploration/keys.js'
 
 describe('keyOf', () => {
-  it('is equal exactly for equal values', () => {
+  it('is equal exactly for equal values', async () => {
     const leaf = fc.constantFrom(0, 1, '0', '', ',', '#0', 'undefined', true, null)
     const part = fc.oneof(leaf, fc.array(leaf, { maxLength: 2 }))
     const value = fc.dictionary(fc.constantFrom('a', 'b'), part, { noNullPrototype: true })
     const keyOf = makeKeyOf()
-    const values = fc.sample(value, { seed: 1, numRuns: 300 })
+    const values = await fc.sample(value, { seed: 1, numRuns: 300 })
     const copies = structuredClone(values)
     const pairs = values.flatMap((one) => copies.map((other) => [one, other] as const))
     expect(pairs.filter(([one, other]) => (keyOf(one) === keyOf(other)) !== isDeepStrictEqual(one, other))).toEqual([])

@@ -1,8 +1,8 @@
 /** Fuzzing finds injected bugs in expiry, limits, access control and accounting. The unmodified server passes. */
-import fc from 'fast-check'
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
+import { samples } from '../../../simulation/schedules/combinators.js'
 import { schedules } from '../../../simulation/schedules/schedules.js'
 import { failureOf } from '../../../model/sequential/result.js'
 import { faultNames } from '../../../simulation/world/faults.js'
@@ -28,11 +28,9 @@ import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { sampled } from '../../support/campaign.js'
 
 const staticFaults = faultNames.filter((fault) => fault !== 'reconfigure')
-const cases = fc.sample(schedules({ voters: 3, observers: 1, clients: 1, faults: staticFaults, servicePercent: 100 }), {
-  seed: 1,
-  numRuns: 150,
-  unbiased: true,
-})
+const cases = samples(schedules({ voters: 3, observers: 1, clients: 1, faults: staticFaults, servicePercent: 100 }), 1)
+  .take(150)
+  .toArray()
 
 /** Also asserts that the real server passes the failing case, which rules out a false alarm. */
 const firstViolation = (program: Program, among = cases): string | undefined => {

@@ -1,5 +1,5 @@
 /** Generated schedules vary the timeouts, and reach the situations in which locks and syncs are at risk. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
@@ -13,10 +13,11 @@ import { faultNames, faultOf } from '../../../simulation/world/faults.js'
 import type { Checker } from '../../../simulation/world/options.js'
 import { parseScenario, renderScenario } from '../../../simulation/world/scenario/scenario.js'
 import { sized } from '../../support/campaign.js'
+import { samples as generated } from '../../../simulation/schedules/combinators.js'
 import { cover } from '../../support/cover.js'
 
 const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number): readonly A[] =>
-  fc.sample(arbitrary, { seed: 1, numRuns, unbiased: true })
+  generated(arbitrary, 1).take(numRuns).toArray()
 
 describe('the schedules of the world with other timeouts', () => {
   const constraints = { voters: 3, observers: 1, clients: 3, faults: faultNames, timeoutsPercent: 100 }

@@ -1,5 +1,5 @@
 /** The fuzzer detects late, missing, duplicate and incorrect watch events from the client history (SESS-6). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Run } from '../../../simulation/checks/schedule.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
@@ -118,8 +118,8 @@ const faults: readonly (readonly [string, Program])[] = [
 ]
 
 /** Returns the first run with a violation. It omits the caches, which have their own check. */
-const find = (program: Program, count: number, arbitrary = schedules(CONSTRAINTS)): Run | undefined => {
-  for (const { options, commands } of fc.sample(arbitrary, { seed: 4, numRuns: count })) {
+const find = async (program: Program, count: number, arbitrary = schedules(CONSTRAINTS)): Promise<Run | undefined> => {
+  for (const { options, commands } of await fc.sample(arbitrary, { seed: 4, numRuns: count })) {
     const run = runSchedule(
       options,
       commands.filter(({ kind }) => kind !== 'cache'),
@@ -131,8 +131,8 @@ const find = (program: Program, count: number, arbitrary = schedules(CONSTRAINTS
 }
 
 describe('watch fuzzing', () => {
-  it.each(faults)('detects from the client history alone that a server %s', (_name, program) => {
-    const found = find(program, 40)
+  it.each(faults)('detects from the client history alone that a server %s', async (_name, program) => {
+    const found = await find(program, 40)
     expect(found?.violation?.clause).toBe('SESS-6')
     const verdict = found === undefined ? undefined : checkWatches(found.world.history())
     expect(verdict).toMatchObject({ kind: 'Violation', clause: 'SESS-6' })
@@ -157,9 +157,9 @@ const withRestoredZxid = (zxidOf: (zxids: { readonly own: Zxid; readonly relativ
 
 describe('the caches of other libraries (SESS-9)', () => {
   /** Returns the violation in the first of 40 schedules that has one, if only this library connects. */
-  const findWith = (library: Library, program: Program): string | undefined => {
+  const findWith = async (library: Library, program: Program): Promise<string | undefined> => {
     const constraints = { voters: 3, observers: 0, clients: 2, faults: [], workloads: ['watchers'] } as const
-    for (const { options, commands } of fc.sample(schedules(constraints), { seed: 1, numRuns: 40 })) {
+    for (const { options, commands } of await fc.sample(schedules(constraints), { seed: 1, numRuns: 40 })) {
       const own = commands.map((command) => (command.kind === 'cache' ? { ...command, library } : command))
       const { violation } = runSchedule(options, own, program)
       if (violation !== undefined) return `${violation.clause}: ${violation.what}`
@@ -177,19 +177,22 @@ describe('the caches of other libraries (SESS-9)', () => {
     ],
     ['go', 'gets a false event', 'the relativeZxid', withRestoredZxid(({ relative }) => relative), 'false'],
     ['node', 'gets a false event', 'the zxid 0', withRestoredZxid(() => ZERO), 'false'],
-  ] as const)('detect that the %s client %s if setWatches returns %s', (library, _harm, _fault, program, word) => {
-    expect(findWith(library, program)).toMatch(new RegExp(`^SESS-6: .*${library} .*${word}`))
-  })
+  ] as const)(
+    'detect that the %s client %s if setWatches returns %s',
+    async (library, _harm, _fault, program, word) => {
+      expect(await findWith(library, program)).toMatch(new RegExp(`^SESS-6: .*${library} .*${word}`))
+    },
+  )
 
-  it.each(libraries)('let the %s client accept the real servers', (library) => {
-    expect(findWith(library, server)).toBeUndefined()
+  it.each(libraries)('let the %s client accept the real servers', async (library) => {
+    expect(await findWith(library, server)).toBeUndefined()
   })
 })
 
 describe('busy clients', () => {
   const busySchedules = schedules({ ...CONSTRAINTS, workloads: ['random'], busyPercent: 100 })
 
-  it('get watch events during their own writes, and lose their connections during calls', () => {
+  it('get watch events during their own writes, and lose their connections during calls', async () => {
     const classify = cover({ hasEventDuringWrite: 40, hasInterruptedCall: 20 })
     const isCorrect = fc.property(busySchedules, ({ options, commands }) => {
       const { violation, world } = runSchedule(options, commands)
@@ -205,7 +208,7 @@ describe('busy clients', () => {
       })
       expect(violation).toBeUndefined()
     })
-    fc.assert(isCorrect, { seed: SEED, numRuns: sized(12, 60), unbiased: true, endOnFailure: true })
+    await fc.assert(isCorrect, { seed: SEED, numRuns: sized(12, 60), plugins: [fc.unbiased()], endOnFailure: true })
   })
 
   it('expose a removeWatches that removes every kind of watch, and shrink to a few commands', async () => {
@@ -214,7 +217,7 @@ describe('busy clients', () => {
       const request = { ...event.request.request, watcherType: watcherType.any }
       return { ...event, request: { ...event.request, request } }
     })
-    const found = find(program, 40, busySchedules) ?? expect.fail('no schedule exposes the bug')
+    const found = (await find(program, 40, busySchedules)) ?? expect.fail('no schedule exposes the bug')
     expect(found.violation?.clause).toBe('SESS-6')
     const simplest = await shrinkRun(found, ({ options, commands }) => runSchedule(options, commands, program))
     expect(simplest.commands.length).toBeLessThan(10)

@@ -1,5 +1,5 @@
 /** Wrapped text keeps every word and fits the terminal, unless a single word is too wide. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WIDTH, inColumns, wrapIndented, wrapNumbered, wrap } from '../../../simulation/reports/columns.js'
 
@@ -8,8 +8,8 @@ const text = fc
   .map((words) => words.join(' '))
 
 describe('text wrapping', () => {
-  it('keeps every word and respects the line width', () => {
-    fc.assert(
+  it('keeps every word and respects the line width', async () => {
+    await fc.assert(
       fc.property(text, (all) => {
         const lines = wrap(all)
         expect(lines.join(' ')).toBe(all)

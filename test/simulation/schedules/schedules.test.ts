@@ -1,5 +1,5 @@
 /** Generated schedules are deterministic, contain only enabled faults, and cover all requests and faults. */
-import fc from 'fast-check'
+import type * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { action, fault, swarm } from '../../../simulation/schedules/commands.js'
 import { RAW_PATHS, rawOps, rawRequest } from '../../../simulation/schedules/raw-requests.js'
@@ -12,10 +12,11 @@ import type { FaultName } from '../../../simulation/world/faults.js'
 import { faultGroups, faultNames, faultOf } from '../../../simulation/world/faults.js'
 import type { RawRequest } from '../../../simulation/world/raw-request.js'
 import { command as commandCodec } from '../../../simulation/world/scenario/command-codec.js'
+import { samples as generated } from '../../../simulation/schedules/combinators.js'
 import { cover } from '../../support/cover.js'
 
 const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number, seed = 7): readonly A[] =>
-  fc.sample(arbitrary, { seed, numRuns, unbiased: true })
+  generated(arbitrary, seed).take(numRuns).toArray()
 
 const drawn = (count: number, changed: Partial<ScheduleConstraints> = {}, seed?: number) =>
   samples(schedules({ voters: 3, observers: 1, clients: 2, faults: faultNames, ...changed }), count, seed)

@@ -1,10 +1,11 @@
 // Tests that the default scenarios find the classic bugs of a lock without tuning, also late in a long run, and accept
 // a correct lock.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { DEFAULT_FAULTS } from '../../../simulation/testing/fault.js'
 import type { Client, Scenario } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble, isError } from '../../../simulation/testing/index.js'
+import { runDetails } from '../../support/run-details.js'
 
 /** Finds the node of a create whose response was lost. */
 type Lookup = (client: Client) => Promise<readonly string[]>
@@ -29,7 +30,7 @@ const join = async (client: Client, lookup: Lookup): Promise<readonly string[]> 
 }
 
 const leavesNoOrphan = (lookup: Lookup) =>
-  fc.asyncProperty(arbitraries(fc).scenario(), async ({ seed, faults }) => {
+  fc.property(arbitraries(fc).scenario(), async ({ seed, faults }) => {
     const ensemble = createEnsemble({ seed })
     const owned = await ensemble.run(async () => {
       await ensemble.inject(faults)
@@ -43,15 +44,15 @@ it.each(['none', 'withoutSync'] as const)(
   { tags: 'gate' },
   async (name) => {
     for (let seed = 1; seed <= 10; seed += 1) {
-      const { failed, counterexample } = await fc.check(leavesNoOrphan(lookups[name]), { seed, endOnFailure: true })
+      const { failed, counterexample } = await runDetails(leavesNoOrphan(lookups[name]), { seed, endOnFailure: true })
       expect(failed).toBe(true)
-      expect(await leavesNoOrphan(lookups.correct).run(counterexample ?? expect.fail())).toBeNull()
+      await fc.assert(leavesNoOrphan(lookups.correct), { examples: [counterexample ?? expect.fail()], numRuns: 1 })
     }
   },
 )
 
 it('shrinks a failure to the one fault that causes it', { tags: 'gate' }, async () => {
-  const { counterexample } = await fc.check(leavesNoOrphan(lookups.withoutSync), { seed: 1 })
+  const { counterexample } = await runDetails(leavesNoOrphan(lookups.withoutSync), { seed: 1 })
   expect(counterexample?.[0].faults).toEqual([{ kind: 'delayRequest', after: 0 }])
 })
 
@@ -83,25 +84,25 @@ const queuesTwice = (reads: number, { seed, faults }: Scenario): Promise<boolean
 }
 
 it('finds a bug behind a cache, shrinks it to one fault, and replays it', { tags: 'gate' }, async () => {
-  const property = fc.asyncProperty(arbitraries(fc).scenario(), async (each) => !(await queuesTwice(300, each)))
-  const { counterexample, counterexamplePath } = await fc.check(property, { seed: 1 })
+  const property = fc.property(arbitraries(fc).scenario(), async (each) => !(await queuesTwice(300, each)))
+  const { counterexample, counterexamplePath } = await runDetails(property, { seed: 1 })
   expect(counterexample?.[0].faults).toMatchObject([{ phase: expect.any(Number) }])
-  const replayed = await fc.check(property, { seed: 1, path: counterexamplePath ?? '', endOnFailure: true })
+  const replayed = await runDetails(property, { seed: 1, path: counterexamplePath ?? '', endOnFailure: true })
   expect([replayed.numRuns, replayed.counterexample]).toEqual([1, counterexample])
 })
 
 it('finds a bug after 3,000 responses at least half as often as at the start', { tags: 'full' }, async () => {
   const countFinds = async (reads: number): Promise<number> => {
     let count = 0
-    for (const scenario of fc.sample(arbitraries(fc).scenario(), { seed: 1, numRuns: 300 }))
+    for (const scenario of await fc.sample(arbitraries(fc).scenario(), { seed: 1, numRuns: 300 }))
       if (await queuesTwice(reads, scenario)) count += 1
     return count
   }
   expect(2 * (await countFinds(3000))).toBeGreaterThan(await countFinds(0))
 })
 
-it.each([300, 5000, 100_000])('has faults for the second half of a uniform run of %i responses', (length) => {
-  const scenarios = fc.sample(arbitraries(fc).scenario(), { seed: 1, numRuns: 100 })
+it.each([300, 5000, 100_000])('has faults for the second half of a uniform run of %i responses', async (length) => {
+  const scenarios = await fc.sample(arbitraries(fc).scenario(), { seed: 1, numRuns: 100 })
   const isLate = ({ phase, after = 0 }: Scenario['faults'][number]): boolean =>
     phase === undefined && after > length / 2 && after < length
   expect(scenarios.filter(({ faults }) => faults.some(isLate)).length).toBeGreaterThan(40)

@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { EventEmitter, getEventListeners, once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Ensemble, Scenario } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble, isError } from '../../../simulation/testing/index.js'
@@ -10,6 +10,7 @@ import { connect } from '../../../src/client/node/index.js'
 import { sized } from '../../support/campaign.js'
 import { dial } from '../../support/client.js'
 import { mentioning } from '../../support/messages.js'
+import { runDetails } from '../../support/run-details.js'
 
 const SESSION_MS = 4000
 /** The leader has expired a silent session by then. */
@@ -374,9 +375,9 @@ describe('scenarios', { tags: 'gate' }, () => {
     ['crashProcess', handlesJobs('deleteFirst'), handlesJobs('handleFirst')],
     ['pauseProcess', writesInOrder(false), writesInOrder(true)],
   ])('shrink a bug to one %s, which the correct program survives', async (kind, wrong, correct) => {
-    const { counterexample } = await fc.check(fc.asyncProperty(scenarios, wrong), { seed: 1 })
+    const { counterexample } = await runDetails(fc.property(scenarios, wrong), { seed: 1 })
     expect(counterexample?.[0].faults).toMatchObject([{ kind }])
-    await fc.assert(fc.asyncProperty(scenarios, correct), {
+    await fc.assert(fc.property(scenarios, correct), {
       seed: 1,
       numRuns: sized(10, 300),
       examples: counterexample === null ? [] : [counterexample],

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import net, { connect, createConnection, Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import * as tls from 'node:tls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Ensemble, Scenario } from '../../../simulation/testing/index.js'
 import { arbitraries, createEnsemble } from '../../../simulation/testing/index.js'
@@ -11,6 +11,7 @@ import { connect as connectClient } from '../../../src/client/node/index.js'
 import type { Client } from '../../support/client.js'
 import { dial, nameOf } from '../../support/client.js'
 import { mentioning } from '../../support/messages.js'
+import { runDetails } from '../../support/run-details.js'
 
 const [host, port] = ['192.0.2.1', 2181]
 const WAIT_MS = 3000
@@ -147,17 +148,17 @@ describe('node-zookeeper-client', () => {
   const scenarios = arbitraries(fc).scenario()
 
   it('passes 20 scenarios with a correct program, and replays each exactly', { tags: 'gate' }, async () => {
-    for (const scenario of fc.sample(scenarios, { seed: 1, numRuns: 20 })) {
+    for (const scenario of await fc.sample(scenarios, { seed: 1, numRuns: 20 })) {
       const [first, again] = [await submitAll(idempotent, scenario), await submitAll(idempotent, scenario)]
       expect([again.fingerprint(), again.summary()]).toEqual([first.fingerprint(), first.summary()])
     }
   })
 
   it('shrinks a duplicate job to one fault', { tags: 'gate' }, async () => {
-    const property = fc.asyncProperty(scenarios, async (scenario) => {
+    const property = fc.property(scenarios, async (scenario) => {
       await submitAll(sequential, scenario)
     })
-    const { counterexample, errorInstance } = await fc.check(property, { seed: 1 })
+    const { counterexample, errorInstance } = await runDetails(property, { seed: 1 })
     expect(counterexample?.[0].faults).toHaveLength(1)
     expect(String(errorInstance)).toContain('TOOK EFFECT: /job-')
   })

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
 import { createRequire } from 'node:module'
 import { connect } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type * as Testing from '../../../simulation/testing/index.js'
 
 type Ensemble = Testing.Ensemble
@@ -165,12 +165,16 @@ export const registerCaught = (test: Register, { createEnsemble, arbitraries, wi
         await ensemble.sleep(550)
       })
     })
-    const { counterexample, errorInstance } = await fc.check(fc.asyncProperty(arbitraries(fc).scenario(), beats), {
+    const onAllRunsComplete = ({ counterexample, errorInstance }: fc.RunDetails<[Testing.Scenario]>): void => {
+      assert.equal(counterexample?.[0].faults.length, 1)
+      assert.match(String(errorInstance), /^(?![^]*NOT REPEATABLE)[^]*CONNECTIONLOSS[^]*FAULT/)
+    }
+    await fc.assert(fc.property(arbitraries(fc).scenario(), beats), {
       seed: 1,
       endOnFailure: false,
+      noDefaultPlugins: true,
+      plugins: [() => ({ onAllRunsComplete })],
     })
-    assert.equal(counterexample?.[0].faults.length, 1)
-    assert.match(String(errorInstance), /^(?![^]*NOT REPEATABLE)[^]*CONNECTIONLOSS[^]*FAULT/)
   })
 
   test("fails an ensemble's next run with an error of the code that a successful run has started", async () => {

@@ -1,5 +1,5 @@
 /** A comparison names the fields that differ, and omits everything that is equal. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { describeDifferences, MAX_DIFFERENCES } from '../../../simulation/world/differences.js'
 import { isSameValue } from '../../../simulation/world/equality.js'
@@ -27,10 +27,10 @@ it('counts the differences beyond its limit', () => {
   expect(parts?.slice(MAX_DIFFERENCES)).toEqual([`and ${omitted} more`])
 })
 
-it('reports a difference exactly if the values are not equal', () => {
+it('reports a difference exactly if the values are not equal', async () => {
   // Few keys and values make equal and nearly equal pairs common.
   const value = fc.anything({ key: fc.constantFrom('a', 'b'), values: [fc.constantFrom(0, undefined)], maxKeys: 2 })
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (one, other) => {
       expect(describeDifferences(one, other) === undefined).toBe(isSameValue(one, other))
     }),

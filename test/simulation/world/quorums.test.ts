@@ -1,6 +1,6 @@
 /** QUO-2: the simulator checks weighted quorums with its own implementation, independent of the server's. */
 import { describe, expect, it } from 'vitest'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { Groups } from '../../../simulation/world/quorums.js'
@@ -31,10 +31,10 @@ const violationOf = (seed: number, groups: Groups | undefined, using: Rules): st
 const SEEDS = [1, 2, 3, 4, 5, 6] as const
 
 describe('weighted quorums', () => {
-  it('are computed identically by the simulator and the server', () => {
+  it('are computed identically by the simulator and the server', async () => {
     const group = fc.integer({ min: 0, max: 2 })
     const weight = fc.integer({ min: 0, max: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(...VOTERS.map(() => fc.tuple(group, weight))), fc.subarray([...VOTERS]), (drawn, some) => {
         const groups = [0, 1, 2].map((nth) =>
           drawn.flatMap(([own, heaviness], index) => (own === nth ? [{ voter: index + 1, weight: heaviness }] : [])),

@@ -1,5 +1,5 @@
 /** Draws small worlds with random commands, for the tests of the simulator and its checkers. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { between, objects } from '../../../simulation/schedules/combinators.js'
 import { randomCommands } from '../../../simulation/schedules/episodes.js'
 import { Shrinkable } from '../../../simulation/schedules/shrink.js'

@@ -16,8 +16,8 @@ describe('percentile', () => {
     expect(percentile([], 0.5)).toBeUndefined()
   })
 
-  it('at least the requested fraction of the samples lies at or below the percentile', () => {
-    fc.assert(
+  it('at least the requested fraction of the samples lies at or below the percentile', async () => {
+    await fc.assert(
       fc.property(numbers, fc.double({ min: 0.01, max: 1, noNaN: true }), (samples, fraction) => {
         const value = percentile(samples, fraction) ?? NaN
         expect(samples).toContain(value)

@@ -1,5 +1,5 @@
 /** Tests how the shell parses arguments and flags. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { argumentsOf, splitArguments } from '../../../../tools/cli/client/flags.js'
@@ -21,13 +21,13 @@ describe('argument splitting', () => {
     expect(splitArguments(line)).toEqual(right(words))
   })
 
-  it('returns the words that were joined, and splits only at ASCII white space', () => {
+  it('returns the words that were joined, and splits only at ASCII white space', async () => {
     const unit = fc.constantFrom('a', '/', '\\', '#', ' ', '\t', '"', "'", '\u00a0', '\u3000', '\u2028', '\ufeff', '😀')
     const isBare = (word: string): boolean => /^[^"' \t][^ \t]*$/.test(word)
     const word = fc.string({ unit, maxLength: 4 }).filter((text) => isBare(text) || !/"[^]*'|'[^]*"/.test(text))
     const typed = (text: string): string => (isBare(text) ? text : text.includes('"') ? `'${text}'` : `"${text}"`)
     const classify = cover({ hasBareUnicodeSpace: 30, hasQuoted: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { maxLength: 6 }), fc.constantFrom(' ', '\t', ' \f\v\r'), (words, gap) => {
         classify({ hasBareUnicodeSpace: /\s/.test(words.filter(isBare).join('')), hasQuoted: !words.every(isBare) })
         expect(splitArguments(gap + words.map(typed).join(gap) + gap)).toEqual(right(words))

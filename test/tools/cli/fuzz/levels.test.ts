@@ -1,7 +1,7 @@
 /** Tests `zab fuzz` on whole servers. No test depends on the verdict of a generated schedule. */
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, vi } from 'vitest'
 import { runHostSchedule } from '../../../../simulation/host/run.js'
@@ -61,7 +61,10 @@ describe('the levels of zab fuzz', () => {
 
 describe('a schedule of whole servers', () => {
   it('round-trips through a token, which the explainer rejects', async () => {
-    for (const schedule of fc.sample(hostSchedules({ observers: 1, faults: hostFaultNames }), { seed: 1, numRuns: 10 }))
+    for (const schedule of await fc.sample(hostSchedules({ observers: 1, faults: hostFaultNames }), {
+      seed: 1,
+      numRuns: 10,
+    }))
       expect(unpackToken(packToken(schedule))).toEqual(right(schedule))
     expect(await unpackInBrowser(packToken(idle))).toEqual(left(expect.stringContaining('--replay')))
   })

@@ -1,5 +1,5 @@
 /** Compares the captions and the fates of writes with what the simulator did, in runs that the fuzzer generates. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { schedules } from '../../../../simulation/schedules/schedules.js'
 import { faultNames } from '../../../../simulation/world/faults.js'
@@ -129,10 +129,10 @@ const expectTrueFates = (run: InteractiveRun): void => {
 }
 
 describe('the narration of a report', () => {
-  it('agrees with the states before and after each step of generated runs', { tags: 'gate' }, () => {
+  it('agrees with the states before and after each step of generated runs', { tags: 'gate' }, async () => {
     const generated = schedules({ voters: 3, observers: 1, clients: 2, faults: faultNames })
     const seen = new Set<string>()
-    for (const { options, commands } of fc.sample(generated, { seed: 1, numRuns: sized(2, 40) })) {
+    for (const { options, commands } of await fc.sample(generated, { seed: 1, numRuns: sized(2, 40) })) {
       const run = unwrap(play({ options: plainOptions(options), commands }))
       run.finish()
       expect(falseCaptionsOf(run)).toEqual([])

@@ -1,6 +1,6 @@
 /** The rows for `zab/testing`. */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Ensemble, EnsembleOptions, Scenario } from 'zab/testing'
 import { arbitraries, createEnsemble, isError, withRerun } from 'zab/testing'
 import type { Cost } from '../cost.js'
@@ -98,7 +98,7 @@ const rows: readonly Row[] = [
         })
         runs += 1
       })
-      const property = fc.asyncProperty(arbitraries(fc).scenario(), takeLock)
+      const property = fc.property(arbitraries(fc).scenario(), takeLock)
       const cost = await costDuring(() => fc.assert(property, { seed: SEED, numRuns: size }))
       assert(runs >= size)
       return cost
