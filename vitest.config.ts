@@ -59,7 +59,11 @@ const serverStages = (files: readonly string[]) =>
   [
     { name: 'parallel', include: files.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 3 },
     { name: 'exclusive', include: files.filter((file) => EXCLUSIVE.test(file)), maxWorkers: 1 },
-  ].map((stage, groupOrder) => ({ plugins: [useBuild], test: { ...common, ...stage, sequence: { groupOrder } } }))
+  ].map((stage, groupOrder) => ({
+    extends: false,
+    plugins: [useBuild],
+    test: { ...common, ...stage, sequence: { groupOrder } },
+  }))
 
 const optionsFor = (mode: string) => {
   const include = [...filesOf(mode)]

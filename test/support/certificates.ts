@@ -44,7 +44,7 @@ export class Authority {
     const { publicKey, privateKey } = generateKeys()
     const extension = names === '' ? undefined : alternativeNames(names)
     const certificate = this.certify(distinguishedName(subject), publicKey, days, extension)
-    const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
+    const key = privateKey.export({ type: 'pkcs8', format: 'pem' })
     const file = join(this.directory, `${this.name}-${this.serial}`)
     writeFileSync(`${file}.key`, key)
     writeFileSync(`${file}.pem`, certificate + (this.parent ? readFileSync(this.file, 'utf8') : '') + key)

@@ -79,8 +79,7 @@ const validFor = (days: number, latest?: Date) => ({
 
 const pemOf = (certificate: X509Certificate): string => `${certificate.toString('pem')}\n`
 
-const keyPem = (key: webcrypto.CryptoKey): string =>
-  KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }).toString()
+const keyPem = (key: webcrypto.CryptoKey): string => KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' })
 
 const signingKeyOf = ({ key }: Identity): Promise<webcrypto.CryptoKey> =>
   webcrypto.subtle.importKey('pkcs8', createPrivateKey(key).export({ type: 'pkcs8', format: 'der' }), KEYS, false, [

@@ -67,7 +67,7 @@ const identityIn = ({ certificates, keys }: Store): Part => {
   return right({ key: exportKey(key), cert: pemOf(chainOf(certificate, certificates)) })
 }
 
-const exportKey = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' }).toString()
+const exportKey = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem' })
 
 const pemOf = (certificates: readonly X509Certificate[]): string => certificates.map(String).join('')
 

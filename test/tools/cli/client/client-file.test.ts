@@ -133,7 +133,7 @@ it('connects with a file of zkCli.sh, and obeys its password and its TLS keys', 
   onTestFinished(server.dispose)
   const own = readFileSync(authority.issue(), 'utf8')
   const key = createPrivateKey(own).export({ type: 'pkcs8', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'pw' })
-  const locked = fileWith(`${new X509Certificate(own).toString()}${key.toString()}`)
+  const locked = fileWith(`${new X509Certificate(own).toString()}${key}`)
   const revoked = fileWith(readFileSync(authority.file, 'utf8') + authority.revoke(serverStore))
   const isServed = async (...lines: readonly string[]): Promise<boolean> => {
     const all = [`keyStore.location=${locked}`, `trustStore.location=${authority.file}`, ...lines]

@@ -235,7 +235,7 @@ const KINDS: Readonly<
       cipher: 'aes-128-cbc',
       passphrase: 'Köln',
     })
-    save(store, pem.replace(/-----BEGIN PRIVATE[^]*/, String(key)))
+    save(store, pem.replace(/-----BEGIN PRIVATE[^]*/, key))
     const keys = ['ssl', 'ssl.quorum'].map((prefix) => `${prefix}.keyStore.passwordPath=${file}\n`)
     save(zooCfg, readFileSync(zooCfg, 'utf8') + keys.join(''))
     // As in Apache ZooKeeper, spaces belong to the password.

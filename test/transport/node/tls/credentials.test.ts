@@ -76,7 +76,7 @@ describe('readCredentials', () => {
 
   it('decrypts a key with the password, or with a password file without its final newline', async () => {
     const encryption = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' } as const
-    const key = createPrivateKey(readFileSync(own)).export(encryption).toString()
+    const key = createPrivateKey(readFileSync(own)).export(encryption)
     writeFileSync(at('locked.pem'), readFileSync(own, 'utf8').replace(/-----BEGIN PRIVATE[^]*/, key))
     writeFileSync(at('password'), 'secret\r\n')
     const [right, wrong] = [secret('secret'), secret('wrong')]
@@ -104,7 +104,7 @@ describe('readCredentials', () => {
     ['no final newline', (text: string) => Buffer.from(text.trimEnd())],
   ])('reads stores, revocation lists and password files with %s, and so does the client', async (_, save) => {
     const encryption = { type: 'sec1', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'sécret' } as const
-    const key = createPrivateKey(readFileSync(own)).export(encryption).toString()
+    const key = createPrivateKey(readFileSync(own)).export(encryption)
     const store = readFileSync(own, 'utf8').replace(/-----BEGIN PRIVATE[^]*/, key)
     const trust = readFileSync(authority.file, 'utf8') + authority.revoke()
     const read = async (encode: (text: string) => Buffer) => {
