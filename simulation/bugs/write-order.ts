@@ -101,7 +101,8 @@ const resumeNewLeader = <T>(config: CoreConfig, before: Peer<T>, after: Step<T>)
   if (!isLearning(before) || !isLearning(state)) return after
   if (before.role.phase.kind === 'Acknowledging' && before.currentEpoch === before.role.phase.epoch)
     return omitEpochWrite(config, after)
-  const { postponed }: { readonly kind: string; readonly postponed?: Event<T> } = state.role.phase
+  const phase: { readonly kind: string; readonly postponed?: Event<T> } = state.role.phase
+  const { postponed } = phase
   return postponed === undefined || isWaiting(state) ? after : concat(after, step(config, state, postponed))
 }
 

@@ -151,8 +151,12 @@ describe('the tutorial of docs/testing.md', () => {
   const run = (test: string, replacements: Readonly<Record<string, string>> = {}) => {
     for (const { file = '', code } of samples) save(`tutorial/${file}`, replacements[file] ?? code)
     // Vitest's JSON omits the cause of an error, which holds the report. Shrinking would take most of the time.
-    const options = { seed: 1, endOnFailure: true, includeErrorInReport: true }
-    save('setup.js', `import * as fc from 'fast-check'\nfc.configureGlobal(${JSON.stringify(options)})`)
+    save(
+      'setup.js',
+      `import * as fc from 'fast-check'
+fc.configureGlobal({ seed: 1, endOnFailure: true })
+fc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }))`,
+    )
     save('vitest.config.js', "export default { test: { setupFiles: 'setup.js', testTimeout: 60_000 } }")
     rmSync(join(project, 'results.json'), { force: true })
     runTool('vitest/vitest.mjs', 'run', '--reporter=json', '--outputFile=results.json', `tutorial/${test}`)

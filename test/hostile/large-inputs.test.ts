@@ -1,5 +1,5 @@
 /** Gives commands endless, huge and deeply nested inputs. Each must name the limit, with little memory and time. */
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -13,8 +13,14 @@ import { zabProgram } from '../support/zab-process.js'
 
 const MIB = 2 ** 20
 
+/** V8 reserves half a GiB for code at its start, which counts as data although it is unused. */
+const idleStatus = execFileSync(process.execPath, ['-p', "fs.readFileSync('/proc/self/status', 'utf8')"], {
+  encoding: 'utf8',
+})
+const IDLE_DATA_BYTES = Number(/^VmData:\s+(\d+) kB/m.exec(idleStatus)?.[1]) * 1024
+
 /** The kernel ends the command at these limits. Unlike the limit of the heap, that of the data also covers buffers. */
-const CAPS = [`--data=${400 * MIB}`, '--cpu=5']
+const CAPS = [`--data=${IDLE_DATA_BYTES + 350 * MIB}`, '--cpu=5']
 
 const run = (words: readonly string[]) =>
   spawnSync('prlimit', [...CAPS, process.execPath, zabProgram(), ...words], { encoding: 'utf8' })

@@ -73,7 +73,7 @@ export const register = async (
   const cancel = (): void => ended.abort(new ZooKeeperError('ABORTED', 'unsent', { path, cause: signal?.reason }))
   signal?.addEventListener('abort', cancel)
   if (signal?.aborted === true) cancel()
-  const { promise: owned, resolve: onOwned } = Promise.withResolvers<void>()
+  const { promise: owned, resolve: onOwned }: PromiseWithResolvers<void> = Promise.withResolvers()
   const running = runInSessions(open, (client, stop) => keep(client, node, stop, onOwned), { signal: ended.signal })
   await Promise.race([owned, running.catch((error: unknown) => ended.abort(error))])
   signal?.removeEventListener('abort', cancel)
