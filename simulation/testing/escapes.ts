@@ -54,8 +54,8 @@ export const explainingEscapes = async <A>(
 }
 
 /**
- * Clearing a timeout or an interval replaces its callback with a value that is no function. An immediate also loses
- * its callback when it runs, so the same test would be wrong for it.
+ * Clearing a timeout or an interval replaces its callback with a value that is not a function. An immediate also
+ * loses its callback when it runs, so the same test would be wrong for it.
  */
 const isClearedTimeout = (resource: object): boolean =>
   '_onTimeout' in resource && typeof resource._onTimeout !== 'function'
