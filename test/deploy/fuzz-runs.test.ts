@@ -119,7 +119,7 @@ describe('the GitHub Actions workflow', () => {
     expect(readFileSync(path.join(checkout, 'fuzz.xml'), 'utf8')).toContain('failures="1" errors="0"')
     expect(readFileSync(summary, 'utf8')).toContain('\n```mermaid\nsequenceDiagram\n')
     const { failure } = jsonOf(report, readFileSync(path.join(checkout, 'fuzz.json'), 'utf8'))
-    expect(readFileSync(path.join(checkout, 'fuzz.html'), 'utf8')).toContain(`run=${failure.token}`)
+    expect(readFileSync(path.join(checkout, 'fuzz.html'), 'utf8')).toContain(`"token":"${failure.token}"`)
     expect(readFileSync(path.join(checkout, 'fuzz.xml'), 'utf8')).toContain(`type="${failure.clauses[0] ?? ''}"`)
     expect(stderr).toContain(`--replay ${failure.token}`)
     const again = step(`npm run -s zab -- fuzz --replay ${failure.token} --json`)

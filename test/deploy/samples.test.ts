@@ -157,9 +157,10 @@ describe('the tutorial of docs/testing.md', () => {
 fc.configureGlobal({ seed: 1, endOnFailure: true })
 fc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }))`,
     )
-    save('vitest.config.js', "export default { test: { setupFiles: 'setup.js', testTimeout: 60_000 } }")
+    save('tutorial.config.js', "export default { test: { setupFiles: 'setup.js', testTimeout: 60_000 } }")
     rmSync(join(project, 'results.json'), { force: true })
-    runTool('vitest/vitest.mjs', 'run', '--reporter=json', '--outputFile=results.json', `tutorial/${test}`)
+    const options = ['--config=tutorial.config.js', '--reporter=json', '--outputFile=results.json']
+    runTool('vitest/vitest.mjs', 'run', ...options, `tutorial/${test}`)
     const { testResults } = jsonOf(results, readFileSync(join(project, 'results.json'), 'utf8'))
     return testResults.flatMap(({ assertionResults }) => assertionResults)
   }
