@@ -14,7 +14,7 @@ import type { Transports } from './transport.js'
 import type { Log } from './runtime/log.js'
 import type { LoopTurn } from './runtime/loop-turn.js'
 import type { EndingLog } from './runtime/endings.js'
-import type { StatusAddress } from '../wire/quorum.js'
+import type { StatusAddress } from '../wire/annotations.js'
 
 /** TLS, HTTP, the audit log, and details of the process for admin commands. */
 export interface Extras extends Pick<AdminView, 'environment' | 'openFileDescriptors'> {

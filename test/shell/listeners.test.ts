@@ -27,7 +27,7 @@ const VOTE = Buffer.concat([
   encodeNotification(
     { state: 'LOOKING', round: 1n, configurationVersion: ZERO, vote: { leader: 1, peerEpoch: 0, zxid: ZERO } },
     '',
-    '',
+    {},
   ),
 ])
 

@@ -105,8 +105,8 @@ describe('notification', () => {
       ['e'.repeat(128), true, { id: 'a:b-c', confirmedAt: zxid(10, 2) }],
     ])("carries the sender's ensemble, voter setting and history in comments (%#)", (tag, hasFixedVoters, history) => {
       const sent = hasFixedVoters ? each : { ...each, configuration }
-      const frame = unframed(encodeNotification(sent, 'version=100000000', tag, history))
       const ensembleId = tag || undefined
+      const frame = unframed(encodeNotification(sent, 'version=100000000', { ensembleId, history }))
       expect(decodeSender(frame)).toEqual({ ensembleId, hasFixedVoters, history, isOtherImplementation: false })
       expect(value(decodeNotification(frame))).toEqual(sent)
     })
