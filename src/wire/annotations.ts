@@ -136,8 +136,8 @@ const linesOf = <Name extends keyof Values>(name: Name, value: Values[Name] | un
 export const annotate = (annotations: Annotations, configurationText: string): string =>
   NAMES.flatMap((name) => linesOf(name, annotations[name])).join('') + configurationText
 
-/** Matches each comment before the first other line. */
-const COMMENTS = /#([a-z]+)([^\na-z].*)?\n/giy
+/** Matches each comment before the first other line. Its groups are the name and the suffix. */
+const COMMENTS = /#(\w*)([^\w\n][^\n]*)?\n/gy
 
 /** The most comments that are read. The superblock has one per voter, and a few others. */
 const MAX_COMMENTS = 2 * MAX_MEMBERS
