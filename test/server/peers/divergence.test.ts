@@ -11,6 +11,7 @@ import {
   recover,
   type Trust,
 } from '../../../src/server/peers/divergence.js'
+import { step } from '../../../src/server/server.js'
 import type { Server } from '../../../src/server/state.js'
 import { digestOf, draftOf, empty, finish } from '../../../src/service/database.js'
 import * as Trees from '../../../src/service/tree.js'
@@ -29,8 +30,20 @@ const damaged =
     return { ...server, database: finish(draft) }
   }
 
-const startWith = (...paths: readonly string[]) => {
-  const ensemble = Ensemble.started({ participants: 3 })
+/** Imitates a leader that runs Apache ZooKeeper, whose PINGs have no grant. */
+const withoutGrants: typeof step = (config, server, event, now) => {
+  if (event.kind !== 'Received' || event.packet.type !== 'PING') return step(config, server, event, now)
+  const { type, zxid, touched } = event.packet
+  return step(config, server, { ...event, packet: { type, zxid, touched } }, now)
+}
+
+/** With so many names that are not ASCII, a charset could explain almost any mismatch. */
+const ACCENTED = Array.from({ length: 30 }, (_, index) => `/ä${index}`)
+
+const startWith = (...paths: readonly string[]) => startUnder(step, paths)
+
+const startUnder = (leader: typeof step, paths: readonly string[]) => {
+  const ensemble = Ensemble.started({ participants: 3, step: leader })
   const client = ensemble.connect(ensemble.leader)
   for (const path of paths) client.request(create(path))
   const [follower = 0, other = 0] = ensemble.followers
@@ -76,8 +89,31 @@ describe('a follower whose tree differs', () => {
     expect(warnings(follower)).toBe(2)
   })
 
-  it('is detected despite non-ASCII names, once a write changes the difference', () => {
-    const { ensemble, client, follower } = startWith('/a', ...Array.from({ length: 30 }, (_, index) => `/ä${index}`))
+  it('is detected at the next write despite non-ASCII names', () => {
+    const { ensemble, client, follower } = startWith('/a', ...ACCENTED)
+    ensemble.alter(follower, damaged('/a'))
+    client.request(create('/b'))
+    expect(ensemble.effects(follower)).toContainEqual({
+      kind: 'Suspect',
+      divergedAt: ensemble.server(follower).lastProcessed,
+    })
+  })
+
+  it('is detected despite non-ASCII names when it catches up, before any further write', () => {
+    const { ensemble, client, follower } = startWith('/a', ...ACCENTED)
+    ensemble.alter(follower, damaged('/a'))
+    ensemble.inject({ kind: 'isolate', server: follower })
+    client.request(create('/b'))
+    const divergedAt = ensemble.server(ensemble.leader).lastProcessed
+    ensemble.advance(15_000)
+    expect(ensemble.server(follower).service.kind).toBe('NotServing')
+    ensemble.inject({ kind: 'heal' })
+    ensemble.advance(15_000)
+    expect(ensemble.effects(follower)).toContainEqual({ kind: 'Suspect', divergedAt })
+  })
+
+  it('is detected despite non-ASCII names under Apache ZooKeeper, once a write changes the difference', () => {
+    const { ensemble, client, follower } = startUnder(withoutGrants, ['/a', ...ACCENTED])
     ensemble.alter(follower, damaged('/a'))
     client.request(create('/b'))
     expect(ensemble.server(follower).trust.divergedAt).toBeUndefined()
@@ -88,12 +124,23 @@ describe('a follower whose tree differs', () => {
 
 describe('a healthy follower', () => {
   it('accepts the digests of a leader that hashes a non-ASCII name differently', () => {
-    const { ensemble, client, follower } = startWith('/a', '/ä')
+    const { ensemble, client, follower } = startUnder(withoutGrants, ['/a', '/ä'])
     ensemble.alter(ensemble.leader, damaged('/ä'))
     for (const request of [create('/ä/child'), setData('/a', 'x'), create('/ä/second'), create('/b')])
       client.request(request)
     expect(digestOf(ensemble.server(follower).database)).not.toBe(digestOf(ensemble.server(ensemble.leader).database))
     expect(ensemble.server(follower).trust).toMatchObject({ divergedAt: undefined, mismatches: 0 })
+  })
+
+  it('accepts such a digest from an earlier epoch, but not from its own leader', () => {
+    const { ensemble, follower } = startWith(...ACCENTED)
+    const server = ensemble.server(follower)
+    const { database, peer, trust } = server
+    const entry = entryOf(contextAt(9, 1n), { type: 'createSession', timeoutMs: 1 }, digestOf(database) + 1n)
+    const replica = { ...server, learnership: { ...server.learnership, leaderDigest: undefined } }
+    const mismatchesIn = (epoch: number): number =>
+      checkDigest(replica, trust, { ...entry, zxid: zxid(epoch, 99) }, database).state.mismatches
+    expect([peer.acceptedEpoch - 1, peer.acceptedEpoch].map(mismatchesIn)).toEqual([0, 1])
   })
 
   it('ignores mismatches that end while it replays over a fuzzy snapshot', () => {
