@@ -1,4 +1,4 @@
-# Publishes the package, the image and a GitHub release when a tag such as v0.2.0 is pushed.
+# Publishes the package, the image and a GitHub release when a tag such as v0.3.0 is pushed.
 #
 # The repository must be public, and needs these settings:
 #   IMAGE               a variable with the image's name in lower case, as REGISTRY/OWNER/zab

@@ -15,7 +15,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   podSelector:
     matchLabels:
@@ -62,7 +62,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -79,7 +79,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 automountServiceAccountToken: false
 
 ---
@@ -92,7 +92,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   type: ClusterIP
   selector:
@@ -112,7 +112,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -136,7 +136,7 @@ metadata:
   labels:
     app.kubernetes.io/name: zab
     app.kubernetes.io/instance: zab
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
 spec:
   serviceName: zab-servers
   replicas: 3
@@ -153,7 +153,7 @@ spec:
       labels:
         app.kubernetes.io/instance: zab
         app.kubernetes.io/name: zab
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
     spec:
       # On SIGTERM, a leader finishes its writes and steps down within one second. It then closes its files.
       terminationGracePeriodSeconds: 30
@@ -176,7 +176,7 @@ spec:
               app.kubernetes.io/instance: zab
       containers:
         - name: zab
-          image: "zab:0.2.0"
+          image: "zab:0.3.0"
           imagePullPolicy: IfNotPresent
           env:
             # The server id is the pod's ordinal plus one. The server refuses the volume of another pod.

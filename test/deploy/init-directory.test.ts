@@ -4,7 +4,7 @@ import { appendFileSync, lstatSync, readdirSync, readFileSync, writeFileSync } f
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { membersIn, valueIn } from '../../src/configuration/server-lines.js'
-import { previousRelease } from '../support/older-builds.js'
+import { buildRelease } from '../support/older-builds.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePorts } from '../support/ports.js'
 import { ROOT } from '../support/server-process.js'
@@ -14,7 +14,7 @@ const init = (program: string, out: string, ...args: readonly string[]): string 
   execFileSync(process.execPath, [program, 'init', ...args, '--out-dir', out], { encoding: 'utf8', stdio: 'pipe' })
 
 it('lets release 0.1.0 change the directory, and then keeps those changes', { tags: 'full' }, async () => {
-  const [out, older] = [temporaryDirectory(), join(previousRelease(), 'dist/bundle/main.js')]
+  const [out, older] = [temporaryDirectory(), join(buildRelease('0.1.0'), 'dist/bundle/main.js')]
   const ports = await freePorts(12)
   const hostsOf = (...ids: readonly number[]): string =>
     ids.map((id) => ['127.0.0.1', ...ports.slice(3 * id - 3, 3 * id)].join(':')).join()

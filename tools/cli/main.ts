@@ -42,7 +42,7 @@ if (Number.parseInt(process.versions.node, 10) < 26)
 
 const program = new Command('zab')
   .description('ZooKeeper Atomic Broadcast: a compatible server and verification tools')
-  .version('0.2.0')
+  .version('0.3.0')
   .addHelpText('after', helpFooter)
   .showHelpAfterError('Add --help for usage.')
 

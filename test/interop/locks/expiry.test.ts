@@ -10,7 +10,7 @@ import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import { previousRelease } from '../../support/older-builds.js'
+import { buildRelease } from '../../support/older-builds.js'
 
 const TIMEOUTS_MS = [4000, 10_000]
 const SAMPLES = 5
@@ -98,7 +98,7 @@ const showSeconds = (...timesMs: readonly number[]): string =>
   `${timesMs.map((ms) => (ms / 1000).toFixed(1)).join('–')} s`
 
 it('passes a lock on after the timeout, or after a lease if the server is lost too', { tags: 'full' }, async () => {
-  const older = await measure(previousRelease())
+  const older = await measure(buildRelease('0.1.0'))
   const current = await measure(ROOT)
   const rows = current.map(({ name, timeoutMs }, index) => [
     name,

@@ -5,7 +5,7 @@ import { connect } from '../../support/client.js'
 import { SAMPLE_TIMING } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import { previousRelease } from '../../support/older-builds.js'
+import { buildRelease, previousRelease } from '../../support/older-builds.js'
 import { openLink, startCluster } from './cluster.js'
 import { startLibraries } from './contender.js'
 import type { Lane } from './scenarios.js'
@@ -37,7 +37,7 @@ describe("with the timeouts of Apache ZooKeeper's sample zoo.cfg", { tags: 'full
     expect(await findOverlaps(lanes)).toEqual([])
   })
 
-  it('keeps one holder beside 0.1.0 and its minimum, whichever release leads', async () => {
+  it('keeps one holder beside the previous release, whichever release leads', async () => {
     const older = previousRelease()
     const lanes = [
       [ROOT, ROOT, older],
@@ -45,7 +45,6 @@ describe("with the timeouts of Apache ZooKeeper's sample zoo.cfg", { tags: 'full
     ].map(
       (checkouts): Lane => ({
         ...SHORTEST,
-        settings: { ...SAMPLE_TIMING, minSessionTimeout: 36_000 },
         checkouts,
         scenarios: ['isolated-frozen-follower', 'isolated-leader'],
       }),
@@ -53,9 +52,9 @@ describe("with the timeouts of Apache ZooKeeper's sample zoo.cfg", { tags: 'full
     expect(await findOverlaps(lanes)).toEqual([])
   })
 
-  // This is the reason for the changelog's steps. It also shows that the scenarios can find two holders.
-  it('finds two holders under a leader of 0.1.0 without that minimum, whichever release follows', async () => {
-    const older = previousRelease()
+  // This shows that the scenarios can find two holders.
+  it('finds two holders under a leader of 0.1.0 without a minimum timeout, whichever release follows', async () => {
+    const older = buildRelease('0.1.0')
     const lanes = [older, ROOT].map(
       (follower): Lane => ({ ...SHORTEST, checkouts: [follower, follower, older], scenarios: ['isolated-follower'] }),
     )

@@ -65,8 +65,8 @@ it.each([
   { leader: 'this release', learners: 'Apache ZooKeeper' },
   ...inFullRun(
     { leader: 'Apache ZooKeeper', learners: 'this release' },
-    { leader: 'this release', learners: '0.1.0' },
-    { leader: '0.1.0', learners: 'this release' },
+    { leader: 'this release', learners: 'the previous release' },
+    { leader: 'the previous release', learners: 'this release' },
   ),
 ])(
   'keeps idle sessions, expires dead ones and completes syncs (leader: $leader, learners: $learners)',
@@ -74,7 +74,7 @@ it.each([
     const programs = [learners, learners, leader, learners]
     const ensemble = await makeEnsemble({
       kinds: programs.map((program) => (program === 'Apache ZooKeeper' ? 'apache' : 'zab')),
-      checkouts: programs.map((program) => (program === '0.1.0' ? previousRelease() : ROOT)),
+      checkouts: programs.map((program) => (program === 'the previous release' ? previousRelease() : ROOT)),
       observers: 1,
       settings: SAMPLE_TIMING,
     })

@@ -7,29 +7,29 @@ import type { Client } from '../../../src/client/node/index.js'
 import { connect } from '../../../src/client/node/index.js'
 import type { SessionId } from '../../../src/service/session.js'
 import { hasMark } from '../../../src/service/session-key.js'
+import { SUPERBLOCK, VERSION_DIRECTORY } from '../../../src/storage/names.js'
+import { annotationsOf } from '../../../src/wire/annotations.js'
 import type { Verdict } from '../../../src/operator/survey/verdict.js'
 import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'
 import { ROOT, ServerProcess } from '../../support/server-process.js'
-import { until } from '../../support/wait.js'
+import { until, untilTrue } from '../../support/wait.js'
 import { startZab } from '../../support/zab-process.js'
 import { previousRelease } from '../../support/older-builds.js'
 import type { Successor } from './roll.js'
 import { roll } from './roll.js'
 
-/** The `minSessionTimeout` that 0.1.0 needs for locks with the sample's timeouts. */
-const MINIMUM_MS = 36_000
-const MINIMUM_LINE = `minSessionTimeout=${MINIMUM_MS}\n`
-
-/** The timeout that the idle sessions ask for. It is below the minimum, and outlasts a restart on a busy machine. */
-const REQUESTED_MS = 20_000
+/** The timeout of the idle sessions. It outlasts a restart on a busy machine. */
+const TIMEOUT_MS = 20_000
 
 const zooCfgOf = ({ location }: ServerProcess): string => readFileSync(zooCfgFile(location), 'utf8')
 
-const hasMinimum = (server: ServerProcess): boolean => zooCfgOf(server).includes(MINIMUM_LINE)
-
-const drawsSecret = (server: ServerProcess): boolean =>
-  server.checkout === ROOT && !zooCfgOf(server).includes('sessionSecrets')
+/** Returns the names of the annotations that the server's superblock has. */
+const annotationsIn = ({ dataDirectory }: ServerProcess): readonly string[] => {
+  const text = readFileSync(join(dataDirectory, VERSION_DIRECTORY, SUPERBLOCK), 'utf8')
+  const lines: readonly string[] = JSON.parse(text.slice(text.indexOf('\n'))).configuration
+  return Object.keys(annotationsOf(lines.join('\n')))
+}
 
 const install =
   (checkout: string): Successor =>
@@ -57,7 +57,7 @@ const expectStatus = async ({ connectString, servers }: Ensemble): Promise<void>
   const verdict: Verdict = JSON.parse(output)
   expect(verdict.servers).toMatchObject(servers.map(({ checkout, id }) => ({ id, version: versionOf(checkout) })))
   expect(verdict.mayStop).toEqual(servers.map(({ id }) => id))
-  expect(verdict.protectsNewSessions).toBe(servers.every(drawsSecret) ? 'yes' : 'no')
+  expect(verdict.protectsNewSessions).toBe('yes')
 }
 
 interface IdleSession {
@@ -65,57 +65,46 @@ interface IdleSession {
   readonly sessionId: SessionId
   readonly serverId: number
   readonly path: string
-  /** The timeout that the session has got at its creation. */
-  readonly firstTimeoutMs: number
 }
 
 /** Opens a session with an ephemeral node on each server. Each knows only its server, so it resumes on every release. */
 const openSessions = ({ servers }: Ensemble): Promise<readonly IdleSession[]> =>
   Promise.all(
     servers.map(async (server) => {
-      const client = await connect(server.address, { sessionTimeoutMs: REQUESTED_MS })
+      const client = await connect(server.address, { sessionTimeoutMs: TIMEOUT_MS })
       onTestFinished(() => client.close())
       const path = await client.create('/idle-', '', { ephemeral: true, sequential: true })
-      expect(hasMark(client.sessionId)).toBe(servers.every(drawsSecret))
-      const firstTimeoutMs = hasMinimum(server) ? MINIMUM_MS : REQUESTED_MS
-      return { client, sessionId: client.sessionId, serverId: server.id, path, firstTimeoutMs }
+      expect(hasMark(client.sessionId)).toBe(true)
+      return { client, sessionId: client.sessionId, serverId: server.id, path }
     }),
   )
 
-/**
- * Asserts that the session still owns its node. It keeps its first timeout, unless its server or the leader runs 0.1.0.
- * It must then get the minimum, because it would otherwise be unsafe.
- */
-const expectSession = async (
-  ensemble: Ensemble,
-  { client, firstTimeoutMs, path, serverId, sessionId }: IdleSession,
-): Promise<void> => {
+/** Asserts that the session still owns its node, and has its timeout. */
+const expectSession = async (ensemble: Ensemble, { client, path, serverId, sessionId }: IdleSession): Promise<void> => {
   const server = ensemble.server(serverId)
   const connection = new RegExp(`sid=0x${sessionId.toString(16)},.*\\bto=(\\d+)`)
   const grantedMs = await until(
     `${path} has resumed`,
     async () => connection.exec((await server.fourLetter('cons')) ?? '')?.[1],
   )
-  const isUpgraded = [server, await ensemble.leader()].every(({ checkout }) => checkout === ROOT)
-  expect(Number(grantedMs), path).toBe(isUpgraded ? firstTimeoutMs : MINIMUM_MS)
+  expect(Number(grantedMs), path).toBe(TIMEOUT_MS)
   expect([client.sessionId, (await client.exists(path))?.ephemeralOwner], path).toEqual([sessionId, sessionId])
 }
 
-it('upgrades and goes back without losing an acknowledged write or a session', { timeout: 600_000 }, async () => {
+it('upgrades, changes syncLimit and goes back without losing a write or a session', { timeout: 600_000 }, async () => {
   const older = previousRelease()
   expect(versionOf(older)).not.toBe(versionOf(ROOT))
-  const settings = { ...SAMPLE_TIMING, minSessionTimeout: MINIMUM_MS }
-  const first = await makeEnsemble({ checkouts: [older, older, older], settings })
+  const first = await makeEnsemble({ checkouts: [older, older, older], settings: SAMPLE_TIMING })
   await first.start()
-  const steps = [
-    install(ROOT),
-    edit((zooCfg) => zooCfg.replace(MINIMUM_LINE, '')),
-    edit((zooCfg) => `${zooCfg}${MINIMUM_LINE}sessionSecrets=public\n`),
-    install(older),
-  ]
+  const steps = [install(ROOT), edit((zooCfg) => zooCfg.replace(/^syncLimit=.*/m, 'syncLimit=7')), install(older)]
   const sessions = [...(await openSessions(first))]
   const { acknowledged, unknown } = await roll(first, steps, async (ensemble, restarts) => {
     await expectStatus(ensemble)
+    // The previous release must open these superblocks.
+    if (restarts === 2 * ensemble.servers.length)
+      await untilTrue('every superblock has annotations', () =>
+        ensemble.servers.every((server) => annotationsIn(server).join() === 'lease,floor'),
+      )
     // Sessions that begin after one step must survive the later steps.
     if (restarts % ensemble.servers.length === 0) sessions.push(...(await openSessions(ensemble)))
     await Promise.all(sessions.map((session) => expectSession(ensemble, session)))

@@ -63,7 +63,7 @@ export const describeServer = (location: ServerPlace, layout: Layout) => {
 }
 
 /** Under a stricter umask, npm would install files that the server's user cannot read. */
-const INSTALL_PACKAGE = '(umask 022 && npm install --global --offline --ignore-scripts zab-0.2.0.tgz)'
+const INSTALL_PACKAGE = '(umask 022 && npm install --global --offline --ignore-scripts zab-0.3.0.tgz)'
 const INSTALL_UNITS = 'install -D -m 0644 -t /etc/systemd/system "$(npm root --global)"/zab/deploy/systemd/*'
 
 /** Returns the lines that explain how to install a server's folder, and how to start the server unless it must wait. */
