@@ -43,7 +43,7 @@ const checkInterruptedWrites = (history: History): Verdict => {
   for (const own of Map.groupBy(history.calls, ({ session }) => session).values()) {
     let last: { readonly write: Call; readonly zxid: Zxid } | undefined
     for (const call of own.toSorted((one, other) => one.xid - other.xid)) {
-      if (last !== undefined && isCompleted(call) && Zxids.isAfter(last.zxid, call.outcome.zxid)) {
+      if (last !== undefined && showsState(call) && Zxids.isAfter(last.zxid, call.outcome.zxid)) {
         const what = `a response misses an interrupted write of its session, which took effect at ${Zxids.show(last.zxid)}`
         return violated('SESS-8', what, last.write, call)
       }
@@ -53,6 +53,10 @@ const checkInterruptedWrites = (history: History): Verdict => {
   }
   return consistent
 }
+
+/** A server refuses a request before the login at once. It reads nothing, so it need not wait for the barrier (SESS-8.3). */
+const showsState = (call: Call): call is CompletedCall =>
+  isCompleted(call) && call.outcome.result.error !== 'SESSIONCLOSEDREQUIRESASLAUTH'
 
 /** Returns the zxid at which a write took effect, or undefined if the history does not show that it did. */
 type Placement = (write: Call) => Zxid | undefined

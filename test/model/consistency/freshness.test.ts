@@ -56,6 +56,13 @@ describe('the next response after an interrupted write', () => {
     expect(withCommits(expiry, commit(1, 1, 6))).toBe('Consistent')
   })
 
+  it('may miss that write if it refuses a request before the login, but the following response may not', () => {
+    const refused = ok(1, 2, exists('/a'), [2, 3], 0, { error: 'SESSIONCLOSEDREQUIRESASLAUTH' })
+    const commits = [commit(1, 1, 5)]
+    expect(verdictOf({ calls: [interrupted, refused], commits })).toBe('Consistent')
+    expect(verdictOf({ calls: [interrupted, refused, { ...missing, xid: 3 }], commits })).toBe('SESS-8')
+  })
+
   it('must reflect that write if another client finds its node', () => {
     const reflecting = ok(1, 2, exists('/a'), [2, 3], 5, { error: 'OK', stat: stat(5, 0) })
     expect(verdictOf({ calls: [interrupted, missing, found] })).toBe('SESS-8')
