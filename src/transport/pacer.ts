@@ -10,15 +10,28 @@
  * learner sends the first one if its leader sends grants. Apache ZooKeeper never gets one, and its links are not paced.
  */
 import type { Limits } from '../configuration/limits.js'
-import type { Packet } from '../server/packet.js'
+import type { Packet, Terms } from '../server/packet.js'
 import { Writer } from '../wire/jute.js'
 import { type DecodedPacket, encodePacket, type PacketContext, partsOfLargePacket } from '../wire/quorum.js'
 import { assert } from '../host/runtime/assert.js'
 import type { Connection } from './connection.js'
 
-interface PacerOptions extends PacketContext {
-  readonly limits: Limits
+/** The timing of a link, which follows from the terms of its leader. */
+export interface Pace {
+  /** The interval of the leader's PINGs. */
+  readonly heartbeatMs: number
+  /** The time for which other packets may delay a heartbeat. */
   readonly queueMs: number
+}
+
+/** A grant takes two round trips within the leader's lease, and a large packet can delay each of them further. */
+export const paceOf = ({ leaseMs, tickMs }: Terms): Pace => ({
+  heartbeatMs: tickMs / 2,
+  queueMs: (leaseMs - tickMs) / 4,
+})
+
+interface PacerOptions extends PacketContext, Pick<Pace, 'queueMs'> {
+  readonly limits: Limits
 }
 
 /** Whole packets that are released together, so that no urgent packet lands inside one. */
@@ -39,6 +52,8 @@ export class Pacer {
   onDelayed: (waitedMs: number) => void = () => undefined
   /** True once the peer has sent a receipt. */
   isActive = false
+  /** A learner replaces its own value with that of its leader. */
+  queueMs: number
 
   /** The encoded packets that wait for the window, in chunks. */
   private readonly queue: Chunk[] = []
@@ -58,7 +73,9 @@ export class Pacer {
   constructor(
     private readonly connection: Connection,
     private readonly options: PacerOptions,
-  ) {}
+  ) {
+    this.queueMs = options.queueMs
+  }
 
   // --- Output
 
@@ -140,16 +157,16 @@ export class Pacer {
     this.takeSample()
     const waitedMs = performance.now() - (this.queue[0]?.sinceMs ?? Infinity)
     this.releaseWhile(() => this.isWindowOpen)
-    if (waitedMs > this.options.queueMs) this.onDelayed(waitedMs)
+    if (waitedMs > this.queueMs) this.onDelayed(waitedMs)
   }
 
   private takeSample(): void {
-    const { connection, options, samples } = this
+    const { connection, queueMs, samples } = this
     const atMs = performance.now()
     // One sample per millisecond suffices, and bounds their number.
     if (atMs >= (samples.at(-1)?.atMs ?? -Infinity) + 1) samples.push({ writtenBytes: connection.writtenBytes, atMs })
     // The window can grow only if the samples span more than two round trips, so a distant peer needs older ones.
-    const spanMs = Math.max(options.queueMs, Math.min(4 * this.roundTripMs, 2.5 * options.queueMs))
+    const spanMs = Math.max(queueMs, Math.min(4 * this.roundTripMs, 2.5 * queueMs))
     while ((samples[0]?.atMs ?? atMs) < atMs - spanMs) samples.shift()
   }
 
