@@ -30,7 +30,7 @@ import {
 } from './leader-steps.js'
 import { lastPromiseOf, checkReportedState } from './reported-state.js'
 import type { ObservedConnection, ObservedLeadership, ObservedServer } from './servers.js'
-import { makeConnection } from './servers.js'
+import { confirmStored, makeConnection } from './servers.js'
 import type { ViolationReport } from './violations.js'
 
 type Message = QuorumMessage<Content>
@@ -175,6 +175,7 @@ const checkNewLeaderAck = (context: CheckContext, link: Link, zxid: Zxid): void 
   const { leader, learner, connection, epoch } = link
   if (isSynchronizing(link)) return context.abstract.refute(earlyAck(link, zxid, ['SYNC-2']))
   connection.hasJoined = true
+  confirmStored(learner, connection.initialEnd ?? Zxids.ZERO)
   inferAdoption(context, learner, epoch)
   checkPrecondition(context, learner, leader, epoch, { type: 'ACK', zxid })
 }
@@ -189,6 +190,7 @@ const checkProposalAck = (context: CheckContext, link: Link, zxid: Zxid): void =
   if (!hasJoined) return abstract.refute(ackBeforeJoining(link, zxid))
   const isInInitialHistory = initialEnd !== undefined && !Zxids.isAfter(zxid, initialEnd)
   if (isInInitialHistory) return abstract.refute(ackOfInitialHistory(link, zxid))
+  confirmStored(link.learner, zxid)
   persistLog(context, link.learner, link.epoch, zxid)
   abstract.observe(link.learner, { kind: 'Acknowledged', zxid })
 }
@@ -350,11 +352,13 @@ const trackLearnerLog = (context: CheckContext, link: Link, message: Replication
       learner.wasTruncated = false
       return checkLogIsPrefix(context, link)
     case 'TRUNC':
-    case 'SNAP':
+    case 'SNAP': {
+      const kept = context.abstract.pointIn(epoch, message.zxid)
       // The check of the learner's next report needs to know how its log may have become shorter.
       learner.wasTruncated = message.type === 'TRUNC'
-      learner.lastReplacement = { type: message.type, epoch }
-      return moveLogEnd(link, context.abstract.pointIn(epoch, message.zxid))
+      learner.lastReplacement = { type: message.type, epoch, kept }
+      return moveLogEnd(link, kept)
+    }
     case 'PROPOSAL':
     case 'INFORM':
     case 'INFORMANDACTIVATE':

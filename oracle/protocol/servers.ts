@@ -25,7 +25,7 @@ export interface ObservedServer {
   /** True if the server's last synchronization started with TRUNC. */
   wasTruncated: boolean
   /** The last TRUNC or SNAP that a leader sent to the server. Both can remove an uncommitted tail. */
-  lastReplacement: { readonly type: 'TRUNC' | 'SNAP'; readonly epoch: Epoch } | undefined
+  lastReplacement: Replacement | undefined
   /** The server's last ACK or ACKEPOCH, which is cited if the server later loses state. */
   lastAck: ProtocolEvent | undefined
   /** The round in which the server voted for itself during the current election. */
@@ -36,6 +36,26 @@ export interface ObservedServer {
    */
   endAtActivation: Zxid | undefined
 }
+
+interface Replacement {
+  readonly type: 'TRUNC' | 'SNAP'
+  readonly epoch: Epoch
+  /**
+   * The server may have dropped the epoch's proposals after this zxid, even those that it had acknowledged. It starts at
+   * the zxid of the message, and rises as the server shows again that it has stored them.
+   */
+  readonly kept: Zxid
+}
+
+/** Records that the server has stored its log up to `zxid`, after its last TRUNC or SNAP. */
+export const confirmStored = (server: ObservedServer, zxid: Zxid): void => {
+  const { lastReplacement: last } = server
+  if (last !== undefined) server.lastReplacement = { ...last, kept: Zxids.max(last.kept, zxid) }
+}
+
+/** Returns whether a TRUNC or SNAP in the proposal's own epoch has told the server to drop it, and its ACK with it. */
+export const mayHaveDropped = ({ lastReplacement }: ObservedServer, zxid: Zxid): boolean =>
+  lastReplacement?.epoch === zxid.epoch && Zxids.isBefore(lastReplacement.kept, zxid)
 
 /** A leader's progress and received acknowledgements, tracked from its first LEADERINFO in an epoch. */
 export interface ObservedLeadership {

@@ -16,6 +16,7 @@ it.each<readonly [string, Variation]>([
   ['three voters and an observer', { options: { observers: 1 } }],
   ['five voters', { options: { voters: 5 } }],
   ['crashes during synchronization', { schedule: 'crashesDuringSync' }],
+  ['crashes halfway through truncations', { schedule: 'crashesInTruncation' }],
   ['isolated leaders with uncommitted entries', { schedule: 'uncommittedTails' }],
 ])('accepts a correct run with %s', async (_, variation) => {
   for (const seed of SEEDS)

@@ -23,6 +23,7 @@ const ensembles: readonly (readonly [string, Variation])[] = [
   ['three voters and an observer', { options: { observers: 1 } }],
   ['five voters', { options: { voters: 5 } }],
   ['crashes during synchronization', { schedule: 'crashesDuringSync' }],
+  ['crashes halfway through truncations', { schedule: 'crashesInTruncation' }],
   ['isolated leaders with uncommitted entries', { schedule: 'uncommittedTails' }],
   ['reconfiguration', { options: RECONFIGURED }],
   [

@@ -214,6 +214,93 @@ it.each<QuorumMessage<Content>>([
   expect(check([...promised, votes(1, write)])).toMatchObject({ kind: 'Violation', property: 'crash' })
 })
 
+describe('a crash during a truncation of several entries (SYNC-14)', () => {
+  const third = zxid(1, 3)
+  const proposes = (at: Zxid, to = 1): SentMessage => [
+    2,
+    to,
+    { type: 'PROPOSAL', entry: { zxid: at, transaction: 'b' } },
+  ]
+  const acks = (at: Zxid, from = 1): SentMessage => [from, 2, { type: 'ACK', zxid: at }]
+  const restarts = (acceptedEpoch: number, lastZxid: Zxid): EventDetail => ({
+    kind: 'Started',
+    server: 1,
+    found: { acceptedEpoch, currentEpoch: 1, lastZxid },
+  })
+  /** Returns the violated property, or else the kind of the verdict. */
+  const resultOf = (script: readonly (SentMessage | EventDetail)[]): string => {
+    const verdict = check(script)
+    return verdict.kind === 'Violation' ? verdict.property : verdict.kind
+  }
+  /** Only server 1 has acknowledged 1:2 and 1:3. */
+  const logged = [...acknowledged, ...[tail, third].flatMap((at) => [proposes(at), acks(at)])]
+
+  describe('in a new epoch', () => {
+    const promised = [
+      ...logged,
+      ...joins(2, 3, 2, write),
+      ...starts(2, 3, 2),
+      ...joins(1, 3, 2, write, third).slice(0, -1),
+    ]
+    const truncating: readonly SentMessage[] = [...promised, [3, 1, { type: 'TRUNC', zxid: write }]]
+
+    it.each<[string, readonly (SentMessage | EventDetail)[], Zxid, string]>([
+      ['has not begun', truncating, third, 'Consistent'],
+      ['is halfway', truncating, tail, 'Consistent'],
+      ['is complete', truncating, write, 'Consistent'],
+      ['has gone too far', truncating, ZERO, 'crash'],
+      ['was never requested', promised, tail, 'crash'],
+      ['is undone after a restart', [...truncating, restarts(2, tail)], third, 'log'],
+    ])('judges a truncation that %s', (_, script, last, expected) => {
+      expect([restarts(2, last), votes(1, last)].map((report) => resultOf([...script, report]))).toEqual([
+        expected,
+        expected,
+      ])
+    })
+
+    it('rejects a log that is still halfway after the ACK of NEWLEADER', () => {
+      expect(resultOf([...truncating, ...starts(1, 3, 2), votes(2, tail)])).toBe('log')
+    })
+  })
+
+  describe('after a reconnection to the same leader', () => {
+    const commits = (at: Zxid, to: number): SentMessage => [2, to, { type: 'COMMIT', zxid: at }]
+    const reconnects: readonly SentMessage[] = [
+      [1, 2, { type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch: 1, configurationVersion: ZERO }],
+      [2, 1, { type: 'LEADERINFO', epoch: 1 }],
+      [1, 2, { type: 'ACKEPOCH', currentEpoch: -1, lastZxid: third }],
+    ]
+    const reconnected = [...logged, commits(write, 3), ...reconnects]
+    const truncates: SentMessage = [2, 1, { type: 'TRUNC', zxid: write }]
+    const truncating = [...reconnected, truncates]
+    const synchronized = [...truncating, proposes(tail), proposes(third), ...starts(1, 2, 1)]
+    const withServer3 = [proposes(tail, 3), acks(tail, 3), commits(tail, 3)]
+
+    it.each<[string, readonly (SentMessage | EventDetail)[], Zxid, string]>([
+      ['has not begun', truncating, third, 'Consistent'],
+      ['is halfway', truncating, tail, 'Consistent'],
+      ['is complete', truncating, write, 'Consistent'],
+      ['is complete, before the proposals are logged again', synchronized, write, 'Consistent'],
+      ['drops a proposal that two other servers have committed', [...truncating, ...withServer3], write, 'Consistent'],
+      ['has gone too far', truncating, ZERO, 'crash'],
+      ['was never requested', reconnected, tail, 'crash'],
+      ['drops a proposal that is acknowledged again', [...synchronized, acks(tail)], write, 'crash'],
+      ['continues after a restart', [...truncating, restarts(1, tail)], write, 'crash'],
+      [
+        'drops a proposal whose commit needs its ACK',
+        [...truncating, proposes(tail, 3), commits(tail, 3)],
+        write,
+        'synchronize',
+      ],
+    ])('judges a truncation that %s', (_, script, last, expected) => {
+      expect([restarts(1, last), votes(1, last)].map((report) => resultOf([...script, report]))).toEqual([
+        expected,
+        expected,
+      ])
+    })
+  })
+})
+
 /** A follower of epoch 2 reconnects and receives DIFF. */
 const rejoins = (follower: 1 | 2): readonly SentMessage[] => [
   [follower, 3, { type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch: 2, configurationVersion: ZERO }],

@@ -34,6 +34,7 @@ it.each<readonly [string, Variation]>([
   ['an observer', { options: { observers: 1 } }],
   ['a first entry that records the voters', { options: { reconfiguration: true }, schedule: 'uncommittedTails' }],
   ['crashes during synchronization', { schedule: 'crashesDuringSync' }],
+  ['crashes halfway through truncations', { schedule: 'crashesInTruncation' }],
   ['isolated leaders with uncommitted entries', { schedule: 'uncommittedTails' }],
 ])('accepts a correct ensemble with %s', (_, variation) => {
   for (let seed = 1; seed <= sized(3, 10); seed += 1)
