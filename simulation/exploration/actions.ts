@@ -1,6 +1,7 @@
 /** The actions that each state allows, and what they do to the network. This file says which faults can occur. */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Leading, Looking } from '../../src/core/state.js'
+import { applyWrite } from '../refinement/disk.js'
 import type { Bounds } from './bounds.js'
 import { serversOf, votersOf } from './bounds.js'
 import type { Channel, Network } from './network.js'
@@ -83,12 +84,16 @@ function* electionTimers(bounds: Bounds, { network }: State, server: ServerId, r
 const hasNoVotes = (network: Network, one: ServerId, other: ServerId): boolean =>
   network[`voter ${one} ${other}`] === undefined && network[`voter ${other} ${one}`] === undefined
 
-/** Writes become durable in order. A crash keeps any prefix of them, and may tear an append. */
-function* diskActions({ peer: { self: server }, writes }: Node): Generator<Action> {
+/** Writes become durable in order. A crash keeps any prefix of them, and may interrupt an append or a truncation. */
+function* diskActions({ peer: { self: server }, disk, writes }: Node): Generator<Action> {
   for (let count = 1; count <= writes.length; count += 1) yield { kind: 'Fsync', server, count }
+  let before = disk
   for (const [kept, { durable }] of writes.entries()) {
-    const length = durable.kind === 'Append' ? durable.entries.length : 1
+    const after = applyWrite(before, durable)
+    const isAtomic = durable.kind !== 'Append' && durable.kind !== 'Truncate'
+    const length = isAtomic ? 1 : Math.max(1, Math.abs(after.entries.length - before.entries.length))
     for (let entries = 0; entries < length; entries += 1) yield { kind: 'Crash', server, kept, entries }
+    before = after
   }
   yield { kind: 'Crash', server, kept: writes.length, entries: 0 }
 }

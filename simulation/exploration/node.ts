@@ -10,7 +10,15 @@ import type { Peer } from '../../src/core/peer.js'
 import { initial } from '../../src/core/peer.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { PendingWrite, Storage, StorageStep } from '../refinement/disk.js'
-import { completeWrite, emptyDisk, issueWrite, lastZxidOn, observeRecovery } from '../refinement/disk.js'
+import {
+  completeWrite,
+  emptyDisk,
+  issueWrite,
+  lastZxidOn,
+  logOf,
+  observeRecovery,
+  truncateHalfway,
+} from '../refinement/disk.js'
 import type { Observation } from '../refinement/observation.js'
 import type { Context } from '../refinement/observe.js'
 import { contextOfStep, observeMessage, observeStep } from '../refinement/observe.js'
@@ -151,6 +159,10 @@ class Host {
     const [torn] = this.storage.writes
     if (torn?.durable.kind === 'Append' && entries > 0)
       this.complete({ ...torn, durable: { kind: 'Append', entries: torn.durable.entries.slice(0, entries) } })
+    const end = entries > 0 ? logOf(this.storage.disk).at(-1 - entries) : undefined
+    const halfway =
+      torn?.durable.kind === 'Truncate' && end !== undefined ? truncateHalfway(this.storage, end) : undefined
+    if (halfway !== undefined) this.store(halfway)
     const { disk } = this.storage
     this.storage = { disk, writes: [] }
     this.isConnected = false

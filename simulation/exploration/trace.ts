@@ -38,7 +38,7 @@ export const showAction = (action: Action): string => {
     case 'Fsync':
       return `${server} syncs ${action.count === 1 ? 'its oldest pending write' : `its ${action.count} oldest pending writes`} to disk`
     case 'Crash':
-      return `${server} crashes and restarts, keeping ${action.kept} of its unsynced writes${showTornAppend(action.entries)}`
+      return `${server} crashes and restarts, keeping ${action.kept} of its unsynced writes${showPartialWrite(action.entries)}`
     case 'Arrive':
       return `${server} ${showArrival(action.event)}`
     case 'Lose':
@@ -46,8 +46,10 @@ export const showAction = (action: Action): string => {
   }
 }
 
-const showTornAppend = (entries: number): string =>
-  entries === 0 ? '' : ` and the first ${entries === 1 ? 'entry' : `${entries} entries`} of the next write`
+const showPartialWrite = (entries: number): string =>
+  entries === 0
+    ? ''
+    : ` and the first ${entries === 1 ? 'entry' : `${entries} entries`} that the next one appends or removes`
 
 const showArrival = (event: Arrival): string => {
   const sender = `server ${event.from}`

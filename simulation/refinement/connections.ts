@@ -162,6 +162,8 @@ const obeys = (state: State, connection: Connection | undefined, id: ServerId, s
     batch?.mode === mode && Zxids.equals(batch[place], pointOf(state, seen))
   const isReady = connection?.isLogReady === true
   if (seen.kind === 'Truncated') return { 'this TRUNC is pending': isAt('TRUNC', 'start') && !isReady }
+  if (seen.kind === 'TruncatedHalfway')
+    return obeys(state, connection, id, { ...seen, kind: 'Truncated', zxid: seen.goal })
   if (seen.kind === 'Replaced' || seen.kind === 'Repaired')
     return { 'the write is a pending SNAP with its whole sync batch': isAt('SNAP', 'end') && !isReady }
   if (epochOf(state, acceptedEpoch).leader === id) return {}

@@ -31,8 +31,8 @@ export interface CoreHooks<T> {
   /** Called when a server issues a disk write. */
   readonly written: (server: ServerId, durable: Durable<T>) => void
   /**
-   * Called when the oldest pending write becomes durable. If a crash interrupts an append, only the surviving entries
-   * are reported.
+   * Called when the oldest pending write becomes durable. If a crash interrupts an append or a truncation, `durable`
+   * is the part that has happened.
    */
   readonly synced: (server: ServerId, durable: Durable<T>) => void
   /** Called when a process stops and loses its volatile state. */

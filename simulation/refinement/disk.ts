@@ -94,6 +94,18 @@ export const completeWrite = <T>(server: ServerId, storage: Storage<T>, write: P
   return { ...next, observations: [...observeDurable(server, write, next.disk), ...released] }
 }
 
+/**
+ * Stops the oldest write, a truncation, when the log ends at `zxid`. A crash follows, so later writes are lost. Returns
+ * undefined unless that write would have removed `zxid` too.
+ */
+export const truncateHalfway = <T>({ disk, writes }: Storage<T>, zxid: Zxid): StorageStep<T> | undefined => {
+  const [write] = writes
+  if (write?.durable.kind !== 'Truncate' || !Zxids.isAfter(zxid, write.durable.zxid)) return undefined
+  const truncated = applyWrite(disk, { kind: 'Truncate', zxid })
+  const seen: Observation = { kind: 'TruncatedHalfway', epoch: write.epoch, zxid, goal: write.durable.zxid }
+  return { disk: truncated, writes: [], observations: [seen, { kind: 'HasLog', log: logOf(truncated) }] }
+}
+
 /** Returns the observations for the appends that have joined the log, starting at index `from` of the queue. */
 const observeAppends = ({ disk, writes }: Storage<unknown>, from: number): readonly Observation[] =>
   writes.slice(from, visibleCount(writes)).flatMap(({ durable, epoch }, index): readonly Observation[] => {

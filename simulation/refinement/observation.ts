@@ -17,10 +17,12 @@ interface Details {
   readonly Discovered: { readonly epoch: Epoch; readonly among: readonly ServerId[] }
   /** The learner sends ACKEPOCH with its last zxid, after a new or a repeated promise. */
   readonly Joined: { readonly epoch: Epoch; readonly leader: ServerId; readonly zxid: Zxid }
-  /** The log now ends at `zxid`. It need not be durable yet. The oracle also uses this for the next two cases. */
+  /** The log now ends at `zxid`. It need not be durable yet. The oracle also uses this for the next three cases. */
   readonly Logged: { readonly epoch: Epoch; readonly zxid: Zxid }
   /** The log on disk is truncated after `zxid`. */
   readonly Truncated: { readonly epoch: Epoch; readonly zxid: Zxid }
+  /** A crash has stopped the truncation after `goal`, when the log on disk still ended at `zxid`. */
+  readonly TruncatedHalfway: { readonly epoch: Epoch; readonly zxid: Zxid; readonly goal: Zxid }
   /** A snapshot and the entries up to `zxid` have replaced the history on disk. */
   readonly Replaced: { readonly epoch: Epoch; readonly zxid: Zxid }
   /** The log is durable up to `zxid`. */

@@ -43,10 +43,11 @@ export type ClientAction =
  * - `unsynced`: just before the next fsync completes.
  * - `synced`: after that fsync completes, but before the process is notified.
  * - `rename`: between renaming an epoch file and syncing its directory, so the rename is lost.
+ * - `truncation`: during the next truncation of several entries, when only the newest ones are gone.
  *
  * @inline
  */
-export type CrashPoint = 'unsynced' | 'synced' | 'rename'
+export type CrashPoint = 'unsynced' | 'synced' | 'rename' | 'truncation'
 
 /**
  * Specifies which unsynced writes a crash loses. `scattered` leaves a gap in the log, which recovery reports as a loss.
@@ -454,6 +455,7 @@ const CRASH_POINTS: Readonly<Record<CrashPoint, string>> = {
   unsynced: ' before its next fsync completes',
   synced: ' after its next fsync, before the process is notified',
   rename: ' when an epoch file is renamed, before the directory is synced',
+  truncation: ' halfway through its next truncation',
 }
 
 const LOSSES: Readonly<Record<Loss, string>> = {

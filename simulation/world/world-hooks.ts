@@ -43,7 +43,7 @@ export interface WorldHooks {
   readonly beforeEffect?: (id: ServerId, effect: ServerEffect) => void
   /** Called after the last effect of a step, unless the process has stopped. */
   readonly stepped?: (step: WorldStep) => void
-  /** Called when a write becomes durable. If a crash interrupts an append, `durable` has the surviving entries. */
+  /** Called when a write becomes durable. If a crash interrupts it, `durable` is the part that has happened. */
   readonly stored?: (id: ServerId, durable: Durable<Transaction>) => void
   /** Called when an fsync completes, even if the process is paused. */
   readonly synced?: (id: ServerId) => void

@@ -1,12 +1,12 @@
 /** Runs actions of the specification, possibly without one of their guards, and watches for a violation of safety. */
-import { contains, historyAt, historyOf } from '../../spec/history.js'
+import { contains, historyAt, historyOf, isInEpoch } from '../../spec/history.js'
 import type { History, State, Transition } from '../../spec/state.js'
 import { epochOf, initialState, serverOf } from '../../spec/state.js'
 import * as Zab from '../../spec/zab.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { staticConfiguration } from '../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
-import { show, ZERO, zxid } from '../../src/core/zxid.js'
+import { isBefore, show, ZERO, zxid } from '../../src/core/zxid.js'
 
 export const AGREEMENT = 'all commits form one history'
 
@@ -35,6 +35,8 @@ export class Trial {
   readonly refusals: string[] = []
   /** All guards that have been evaluated, in the same form. */
   readonly guards = new Set<string>()
+  /** True once a write has left a log that is not in the history of its epoch. */
+  hasStoppedHalfway = false
   /** Decides when an action happens. A walk replaces it to delay some. */
   schedule = (perform: () => void): void => perform()
 
@@ -63,6 +65,7 @@ export class Trial {
         if (!holds && !isGoal && id !== this.without) return void this.refusals.push(id)
       }
       this.trace.push([name, ...rest])
+      this.hasStoppedHalfway ||= name === 'synchronize' && isHalfway(this.state, next)
       this.harm = guards[AGREEMENT] === false ? 'agreement' : isRival ? 'two leaders' : harmIn(next)
       if (this.harm === undefined) this.state = next
     })
@@ -145,6 +148,11 @@ export class Trial {
     return historyAt(this.state, zxid(epoch, counter))
   }
 }
+
+const isHalfway = (before: State, after: State): boolean =>
+  [...after.servers].some(
+    ([id, { acceptedEpoch, log }]) => isBefore(log, serverOf(before, id).log) && !isInEpoch(after, acceptedEpoch, log),
+  )
 
 const isZxid = (part: unknown): part is Zxid => typeof part === 'object' && part !== null && 'counter' in part
 

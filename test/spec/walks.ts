@@ -37,6 +37,16 @@ const MOVES = {
     if (helpers.includes(trial.leaderOf(epoch)) && canCommit(trial.state, historyOf(trial.state, epoch), helpers))
       trial.try('loseDisk', other).recover(other, epoch, trial.voters)
   },
+  // A server logs two proposals alone. The others start an epoch, and the server removes only the second proposal.
+  truncateHalfway: (trial, { id, epoch, newEpoch }) => {
+    const point = historyOf(trial.propose(epoch).state, epoch)
+    trial.propose(epoch).store(id, epoch)
+    trial.lead(
+      newEpoch,
+      trial.voters.filter((each) => each !== id),
+    )
+    trial.try('promise', id, newEpoch, trial.leaderOf(newEpoch)).try('synchronize', id, newEpoch, point)
+  },
   recover: (trial, { other, epoch }) => trial.recover(other, epoch, trial.voters),
   promise: (trial, { id, newEpoch, other }) => trial.try('promise', id, newEpoch, other),
   startEpoch: (trial, { id, epoch, group }) => trial.try('startEpoch', id, epoch, group),
@@ -67,6 +77,7 @@ const PROGRESS: readonly Kind[] = [
   'write',
   'replaceDisk',
   'reconfigure',
+  'truncateHalfway',
 ]
 
 /** Each walk favours a few kinds of move, because a rare fault needs the same kinds several times. */

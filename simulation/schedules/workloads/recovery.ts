@@ -12,6 +12,7 @@ import { between, objects } from '../combinators.js'
 import type { Episode, Participants, Steps, Workload } from '../episodes.js'
 import { append, crash, cut, either, episodes, flush, heal, isolate, maybe, moveClient } from '../episodes.js'
 import { repeat, request, reset, restart, sequence, slowDisk, using, wait, waitOneOf } from '../episodes.js'
+import { withKnownLeader } from '../episodes.js'
 
 const burst = ({ ownRequest }: Participants): Steps => repeat(between(3, 12), ownRequest)
 
@@ -50,6 +51,28 @@ export const reconnectBeforeCommit: Episode = ({ server, other, third, client })
   [reset(server, other), wait(500)],
   [slowDisk(server, 1), slowDisk(third, 1), wait(1000)],
 ]
+
+/** Makes a server crash halfway through its next truncation, and restarts it. Without a truncation, it keeps running. */
+const crashInTruncation = (server: ServerId): Steps => [
+  [{ kind: 'crash', server, at: 'truncation' }, wait(700)],
+  [restart(server), wait(500)],
+]
+
+/** A leader logs proposals alone, and a later epoch discards them. It crashes when it has truncated only some (SYNC-14). */
+export const halfTruncatedLeader = withKnownLeader(({ server, other, third, client }) => [
+  moveClient(client, server),
+  [isolate(server), repeat(between(2, 5), append(client)), wait(15), crash(server, 'none')],
+  [reset(server, other), reset(server, third), heal, wait(1000), restart(server)],
+  crashInTruncation(server),
+])
+
+/** Like `reconnectBeforeCommit`, but the follower crashes while it truncates the proposals that it has acknowledged. */
+export const halfTruncatedFollower = withKnownLeader(({ server, other, third, client }) => [
+  moveClient(client, server),
+  [slowDisk(server, 1000), slowDisk(third, 1000), repeat(between(2, 5), append(client)), wait(12, 30)],
+  [reset(server, other), crashInTruncation(other)],
+  [slowDisk(server, 1), slowDisk(third, 1), wait(1000)],
+])
 
 /** A learner crashes after persisting the initial history, but before persisting `currentEpoch`. */
 export const betweenHistoryAndEpoch: Episode = ({ server, other, client }) => [

@@ -25,6 +25,7 @@ export const workloads = {
   bursts: Recovery.bursts,
   crashesDuringSync: Recovery.crashesDuringSync,
   crashesInNewEpoch: Recovery.crashesInNewEpoch,
+  crashesInTruncation: episodes(Recovery.halfTruncatedLeader, Recovery.halfTruncatedFollower),
   lostDisks: Recovery.lostDisks,
   damagedRounds: Recovery.damagedRounds,
   churn: Recovery.churn,

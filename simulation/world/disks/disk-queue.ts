@@ -145,13 +145,16 @@ const runToCrashPoint = ({ disk, host }: DiskQueue, count: number, point: CrashP
       host.synced()
       return true
     }
+    case 'truncation':
+      return disk.truncateHalfway(host.random)
   }
 }
 
 /** Schedules a crash at `point`. Does nothing if the process is down. */
 export const crashAt = (queue: DiskQueue, point: CrashPoint, loss?: Loss): void => {
-  // The `rename` point must lose the renamed file, which is the first unsynced write.
-  if (queue.host.isRunning()) queue.crash = { point, loss: point === 'rename' ? 'all' : loss }
+  // These points lie within the first unsynced write, so neither it nor a later one may complete.
+  const isWithinWrite = point === 'rename' || point === 'truncation'
+  if (queue.host.isRunning()) queue.crash = { point, loss: isWithinWrite ? 'all' : loss }
 }
 
 /** Resets the queue after the process stops. The pending writes are left for `Disk.crash` to resolve. */

@@ -119,7 +119,7 @@ export const serverFaultFields = {
   crash: {
     server,
     effect: optional(number),
-    at: optional(oneOf('unsynced', 'synced', 'rename')),
+    at: optional(oneOf('unsynced', 'synced', 'rename', 'truncation')),
     loss: optional(oneOf('all', 'none', 'scattered')),
   },
   restart: { server },

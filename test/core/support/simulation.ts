@@ -43,6 +43,7 @@ const STATIC_MIX: readonly Workload[] = [
   workloads.quickRestarts,
   workloads.crashesDuringSync,
   workloads.crashesInNewEpoch,
+  workloads.crashesInTruncation,
 ]
 
 /** Returns a schedule without reconfigurations. Every third has an observer, and every fourth has five voters. */

@@ -19,6 +19,7 @@ import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { step } from '../../../src/core/peer.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { inFullRun } from '../../support/campaign.js'
+import { value } from '../../support/decoded.js'
 
 /** Returns the distinct contents of the servers' disks in all reachable states. */
 const reachableDisks = (bounds: Bounds): ReadonlySet<string> => {
@@ -75,6 +76,41 @@ describe('the model', () => {
     const { counterexample } = search({ ...model, next }, () => true)
     expect(counterexample?.path.at(-1)).toMatchObject({ kind: 'Crash', server: 2, entries: 1 })
     expect(counterexample?.violation).toMatchObject({ entries: { length: 1 } })
+  })
+
+  it('lets a crash stop a truncation before it reaches the history of the epoch', () => {
+    const model = modelOf(boundsOf({ servers: 3, transactions: 2, timeouts: 1, restarts: 1 }), noFault)
+    let state = value(model.initial)
+    const find = (wanted: Partial<Action>): Action | undefined =>
+      model.actionsOf(state).find((each) => isDeepStrictEqual({ ...each, ...wanted }, each))
+    const take = (...all: readonly Partial<Action>[]): void => {
+      for (const wanted of all)
+        state = value(model.next(state, find(wanted) ?? expect.fail(`${JSON.stringify(wanted)} is not enabled`)))
+    }
+    /** Takes these actions until none is enabled. */
+    const drain = (...all: readonly Partial<Action>[]): void => {
+      const next = all.find((wanted) => find(wanted) !== undefined)
+      if (next === undefined) return
+      take(next)
+      drain(...all)
+    }
+    const work = (server: number): readonly Partial<Action>[] => [
+      { kind: 'Arrive', server },
+      { kind: 'Fsync', server },
+    ]
+    // Server 1 leads server 2, and logs two proposals alone. Servers 2 and 3 then start epoch 2 without them.
+    take({ kind: 'Lead', server: 1 }, { kind: 'Follow', server: 2, leader: 1 })
+    drain(...work(1), ...work(2))
+    take({ kind: 'Submit' }, { kind: 'Submit' }, { kind: 'Drop', server: 1 }, { kind: 'Lose', server: 2 })
+    drain(...work(1))
+    take({ kind: 'GiveUp', server: 1 }, { kind: 'Lead', server: 2 }, { kind: 'Follow', server: 3, leader: 2 })
+    drain(...work(2), ...work(3))
+    take({ kind: 'Follow', server: 1, leader: 2 })
+    drain(...work(2), { kind: 'Arrive', server: 1 })
+    take({ kind: 'Fsync', server: 1 })
+    drain(...work(2), { kind: 'Arrive', server: 1 })
+    take({ kind: 'Crash', server: 1, kept: 0, entries: 1 })
+    expect(nodeOf(state, 1).disk).toMatchObject({ acceptedEpoch: 2, currentEpoch: 1, entries: { length: 1 } })
   })
 
   it('reaches with the election oracle every set of disks that the real election reaches, and more (ELEC-12)', {

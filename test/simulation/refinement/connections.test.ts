@@ -80,6 +80,18 @@ it.each<[string, Zxid, readonly Event[], string]>([
     [DIFF, { type: 'INFORM', entry: { zxid: LAST, transaction: 0 } }],
     'INFORM',
   ],
+  [
+    'a crash in a truncation without TRUNC',
+    DISCARDED,
+    [SNAP, { kind: 'TruncatedHalfway', epoch: EPOCH, zxid: DISCARDED, goal: KEPT }],
+    'synchronize',
+  ],
+  [
+    'a truncation that ends halfway without a crash',
+    DISCARDED,
+    [{ type: 'TRUNC', zxid: KEPT }, writes('Truncated', DISCARDED)],
+    'synchronize',
+  ],
   ['a truncation without TRUNC', DISCARDED, [SNAP, writes('Truncated', KEPT)], 'synchronize'],
   ['a stored snapshot that ends too early', KEPT, [SNAP, writes('Replaced', KEPT)], 'synchronize'],
   ['an adoption before the sync batch is durable', KEPT, [DIFF, NEWLEADER, writes('Logged', LAST), ADOPTED], 'adopt'],

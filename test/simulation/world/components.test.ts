@@ -82,6 +82,22 @@ describe('disk', () => {
     expect(disk.currentEpoch()).toBe(0)
   })
 
+  it('stops a truncation after any entry but its last', () => {
+    const truncatedAfter = (counter: number, seed: number): string => {
+      const disk = makeDisk(database(0, 0), undefined, [append(1, 1, 2, 3, 4)])
+      disk.write({
+        kind: 'persist',
+        token: 2,
+        durable: { kind: 'Truncate', zxid: zxid(1, counter) },
+        snapshot: undefined,
+      })
+      return `${disk.truncateHalfway(makeRandom(seed))} ${show(disk.lastZxid())}`
+    }
+    const results = Array.from({ length: 20 }, (_, seed) => truncatedAfter(1, seed))
+    expect(new Set(results)).toEqual(new Set(['true 1:2', 'true 1:3']))
+    expect(truncatedAfter(3, 1)).toBe('false 1:4')
+  })
+
   it('removes log entries and snapshots beyond the truncation point', () => {
     const disk = makeDisk(database(0, 0))
     disk.write(append(1, 1, 2, 3))
