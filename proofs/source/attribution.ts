@@ -42,7 +42,7 @@ const dependsOn = (files: Files, module: string, file: string): boolean => {
 
 /** Returns the prefixes that a file may omit from a name. Both src/core and spec have a `History`. */
 const namespacesOpenIn = (file: string): readonly string[] => {
-  if (file.startsWith('Lease/')) return ['', 'Server.SessionsLease.']
+  if (file.startsWith('Lease/')) return ['', 'Server.SessionsLease.', 'Server.SessionsTerms.']
   return file.startsWith('Spec/') ? ['', 'Spec.'] : ['', 'Core.', 'Service.']
 }
 

@@ -51,7 +51,10 @@ it('names a function of the lease, which its proofs mention without a namespace'
   const lease = [{ name: 'Server.SessionsLease.mayExpire', origin, code: '', sort: arrow([V], V) }]
   const project = new Map([['Lease/Theorem.lean', 'theorem a :=\n  by simp [mayExpire]']])
   const error = { file: 'Lease/Theorem.lean', line: 2, message: 'failed' }
-  expect(attribute(project, lease, error)).toMatchObject({ theorems: ['Lease.isSafe'], functions: [origin] })
+  expect(attribute(project, lease, error)).toMatchObject({
+    theorems: ['Lease.isSafe', 'Lease.handsOver'],
+    functions: [origin],
+  })
 })
 
 it("prefers the functions in Lean's message", () => {

@@ -40,8 +40,11 @@ export const recordRun = (seed: number): Run => {
     ...pick(random, [{ observers: 1 }, { joiners: 1 }]),
     timing,
     serving: { tickTimeMs: TICK_MS, minSessionTimeoutMs: TICK_MS },
-    step: (config, before, event, { wallMs, monotonicMs }) => {
-      const id = config.core.self
+    step: (common, before, event, { wallMs, monotonicMs }) => {
+      const id = common.core.self
+      // Server 4 never leads, so its longer syncLimit must not affect any lease.
+      const own = { ...common.core.timing, syncLimit: timing.syncLimit + (id === 4 ? 2 : 0) }
+      const config = { ...common, core: { ...common.core, timing: own } }
       // The model's clocks have no fractions.
       const now = { wallMs, monotonicMs: Math.floor(monotonicMs) + offsetOf(id) }
       const server = event.kind === 'Started' ? initial({ ...config, sessionIdStartMs: BigInt(steps.length) }) : before

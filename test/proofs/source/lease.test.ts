@@ -1,6 +1,6 @@
 /**
- * Tests the theorem about the lease from both sides. Its model must do what real servers do, and its statement must
- * fail for a weakened lease.ts. The tests share one build, because Lean needs the translation of the core for each.
+ * Tests the theorems about the lease from both sides. Their model must do what real servers do, and a statement must
+ * fail for each weakened rule. The tests share one build, because Lean needs the translation of the core for each.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -90,7 +90,7 @@ describe('the model', () => {
 })
 
 describe('the statement', () => {
-  /** Builds these modules for the edited lease.ts. */
+  /** Builds these modules for the edited source. */
   const check = async (edits: readonly Edit[], targets: readonly string[]) => {
     const definitions = translationOf(applied(edits, 'src/server'))
     const files = filesOf(ROOT, definitions)
@@ -102,13 +102,13 @@ describe('the statement', () => {
   const witness = read(ROOT, WITNESS).split('\n')
 
   it.each(sized(WEAKENED_RULES.slice(0, 1), WEAKENED_RULES))('is false if $title', async (rule) => {
-    const problems = await check([rule], ['Lease.Calls', 'Lease.Witness'])
+    const problems = await check([rule], ['Lease.Calls', 'Lease.Terms', 'Lease.Witness'])
     const report = problems.map(showProblem).join('\n')
     const rejected = problems.filter((problem) => problem.kind === 'Rejected')
-    const functions = rejected.flatMap((each) => (each.theorems.includes('Lease.isSafe') ? each.functions : []))
+    const functions = rejected.flatMap((each) => (each.theorems.includes('Lease.handsOver') ? each.functions : []))
     expect(functions, report).toContainEqual(expect.stringMatching(`^src/server/${rule.file}:\\d+ ${rule.culprit}$`))
     const failed = rejected.flatMap(({ file, line }) => (file === WITNESS ? [witness[line - 1]] : []))
-    expect(failed, report).toContain(`#guard isSafe ${rule.counterexample}`)
+    expect(failed, report).toContain(`#guard ${rule.counterexample}`)
   })
 
   it('needs no repair of its proof for equivalent rules', { tags: 'full' }, async () => {
