@@ -9,7 +9,7 @@ import { ioFailure, withFile } from '../../src/storage/file-operations.js'
 import { messageWith } from '../support/messages.js'
 import {
   at,
-  databaseAt,
+  committedAt,
   entries,
   type LoggedLine,
   NO_LOCK,
@@ -34,7 +34,7 @@ const start = async (disk: FileSystem, { isRestarted = false, lock = NO_LOCK } =
   const opened = isRestarted ? await open(disk, options) : first
   const check = async (later: readonly Entry<Transaction>[] = []): Promise<readonly LoggedLine[]> => {
     lines.length = 0
-    opened.storage.recordCommitted(databaseAt(zxid(1, 3)), [...entries(1, 4, 4), ...later], 'Periodic')
+    opened.storage.recordCommitted({ ...committedAt(zxid(1, 3)), unapplied: [...entries(1, 4, 4), ...later] })
     await opened.append([])
     return lines.filter(([level]) => level === 'error')
   }

@@ -1,7 +1,7 @@
 /** A background snapshot must not restore transactions that were discarded while it was being written (RECV-7). */
 import { describe, expect, test } from 'vitest'
 import * as Zxids from '../../src/core/zxid.js'
-import { databaseAt, entries, open } from './support/harness.js'
+import { committedAt, databaseAt, entries, open } from './support/harness.js'
 import { makeDisk } from '../../simulation/host/system/disk.js'
 
 const snapshot = Zxids.zxid(2, 7)
@@ -76,7 +76,7 @@ test.each([
     const { storage, append } = await open(makeDisk())
     await append(entries(1, 1, 2))
     storage.needsSnapshot = true
-    storage.recordCommitted(databaseAt(Zxids.zxid(1, 2)), [], occasion)
+    storage.recordCommitted({ ...committedAt(Zxids.zxid(1, 2)), occasion })
     await storage.close()
     expect(storage.needsSnapshot).toBe(isStillNeeded)
   },

@@ -14,6 +14,7 @@ import { BLANK, encodeSuperblock, parseSuperblock, type Superblock } from '../..
 import {
   at,
   configurationOf,
+  committedAt,
   databaseAt,
   entries,
   entry,
@@ -120,12 +121,12 @@ test.each<[string, (storage: Storage) => void, Partial<Superblock>]>([
   ['that peers need an ensemble id', (storage) => storage.recordIdRequired(), { isIdRequired: true }],
   [
     'a committed state',
-    (storage) => storage.recordCommitted(databaseAt(z(1, 5)), [], 'ServiceEnd'),
+    (storage) => storage.recordCommitted(committedAt(z(1, 5))),
     { committed: z(1, 5), digest: digestOf(empty).toString(16) },
   ],
   [
     "no commit for an epoch's start",
-    (storage) => storage.recordCommitted(databaseAt(z(2, 0)), [], 'ServiceEnd'),
+    (storage) => storage.recordCommitted(committedAt(z(2, 0))),
     { committed: z(1, 3) },
   ],
   ['a suspect history', (storage) => storage.markSuspect(), { standing: 'Suspect', committed: ZERO }],

@@ -6,6 +6,7 @@ import type { Entry } from '../../../src/core/message.js'
 import { toArray } from '../../../src/core/sequence.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
+import type { CommittedState } from '../../../src/server/effect.js'
 import type { Database } from '../../../src/service/database.js'
 import * as Databases from '../../../src/service/database.js'
 import { crc32OfText } from '../../../src/service/digest.js'
@@ -50,6 +51,14 @@ export const entries = (epoch: number, from: number, to: number, size = 20, tag 
   Array.from({ length: to - from + 1 }, (_, index) => entry(epoch, from + index, size, tag))
 
 export const databaseAt = (zxid: Zxid): Database => Databases.withLastProcessed(Databases.empty, zxid)
+
+/** Returns what a server records that has committed its whole history, up to `zxid`. */
+export const committedAt = (zxid: Zxid): CommittedState => ({
+  database: databaseAt(zxid),
+  unapplied: [],
+  occasion: 'Periodic',
+  floors: new Map(),
+})
 
 /** Creates a majority-quorum configuration with all voters on one host. */
 export const configurationOf = (version: Zxid, ids: readonly ServerId[]): Configuration => ({
