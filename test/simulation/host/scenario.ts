@@ -11,10 +11,12 @@ import { Client, create } from '../../../simulation/host/clients/clients.js'
 import { SILENT } from '../../../simulation/host/ensemble/run-log.js'
 import { DataCommands } from '../../../simulation/host/operator/data-commands.js'
 import { PROCEDURES } from '../../../simulation/host/operator/procedures.js'
-import { makeDisk } from '../../../simulation/host/system/disk.js'
+import { startCommand } from '../../../simulation/host/system/command.js'
+import { makeDisk, type SimulatedDisk } from '../../../simulation/host/system/disk.js'
 import { Ensemble } from '../../../simulation/host/ensemble/ensemble.js'
 import { EventLoop } from '../../../simulation/host/system/event-loop.js'
 import {
+  ADMIN,
   HOME,
   INITIALIZE,
   isDataFile,
@@ -26,7 +28,9 @@ import {
 import { SimulatedNetwork } from '../../../simulation/host/system/network.js'
 import type { HostPatch, Server } from '../../../simulation/host/ensemble/server.js'
 import type { ClientLog } from '../../../simulation/world/clients/client-log.js'
-import { compare, ZERO } from '../../../src/core/zxid.js'
+import { compare, UNTRUSTED, ZERO } from '../../../src/core/zxid.js'
+import { checkEnsemble } from '../../../src/operator/survey/check-ensemble.js'
+import type { Verdict } from '../../../src/operator/survey/verdict.js'
 import { LOG_EVENTS, type LogEvent } from '../../../src/server/log-event.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import type { ConnectResponse, WatchNotification } from '../../../src/service/response.js'
@@ -106,6 +110,7 @@ export class Scenario {
     }
     const schedule = { level: 'host', seed: 1, voters, observers, settings: overrides, commands: [] } as const
     this.ensemble = new Ensemble(network, { ...schedule, lacksId: true }, log, 'example', patch)
+    network.slowdown = this.ensemble.slowdown
     this.network = network.viewOf(network.addNode('client'), this.loop.main)
   }
 
@@ -198,6 +203,17 @@ export class Scenario {
     for (const [name, bytes] of files) disk.put(`${DATA}/${name}`, bytes)
   }
 
+  /** Copies the whole disk of a server at one instant, as a hypervisor does. */
+  imageOf(id: number): SimulatedDisk {
+    return this.server(id).machine.disk.copy()
+  }
+
+  /** Kills a server, and puts its machine back to an image, which includes zoo.cfg. */
+  revert(id: number, image: SimulatedDisk): void {
+    this.kill(id)
+    this.server(id).machine.disk = image.copy()
+  }
+
   async wipe(...ids: readonly number[]): Promise<void> {
     for (const id of ids) await this.setData(id, new Map())
   }
@@ -270,6 +286,23 @@ export class Scenario {
     const socket = this.network.dial({ host: this.server(id).machine.node.ip, port: PORTS.client })
     socket.write(word)
     return text(socket)
+  }
+
+  /** Runs `zab status` on the machine of one server, with that server's address. */
+  async status(id: number): Promise<Verdict> {
+    const { machine } = this.server(id)
+    const address = { host: machine.node.name, port: PORTS.client }
+    return (await startCommand(machine, (host) => checkEnsemble(host, [address])).ended) ?? expect.fail('no verdict')
+  }
+
+  /** Sends a reconfig request to one server, and returns its error code when the servers have had time to follow it. */
+  async reconfig(id: number, joining: string | null, leaving: string | null = null): Promise<number | undefined> {
+    const client = this.connect(id)
+    void client.request({ op: 'auth', scheme: 'digest', auth: Buffer.from(ADMIN) })
+    const reply = await client.request({ op: 'reconfig', joining, leaving, newMembers: null, fromConfig: UNTRUSTED })
+    client.close()
+    await this.loop.sleep(2000)
+    return reply?.error
   }
 
   /** Returns the mode of each server, or undefined if it does not serve. */
