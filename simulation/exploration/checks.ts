@@ -1,6 +1,6 @@
 /**
  * The checks of one step in addition to the specification. The specification has no election, and it sees the core's
- * state but not the effects that drive the state machine. These checks cover both.
+ * state but not the effects that drive the state machine. These checks cover both, and the invariants of that state.
  */
 import type { Effect } from '../../src/core/effect.js'
 import type { Event } from '../../src/core/event.js'
@@ -11,6 +11,7 @@ import { votersOf } from '../../src/core/quorum.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
+import { checkPeer } from '../checks/core-state.js'
 import { checkVoteOrder, checkWinningRound } from '../checks/elections.js'
 import type { Observation } from '../refinement/observation.js'
 import type { Violation } from '../refinement/violation.js'
@@ -115,5 +116,12 @@ export const checkElection = (
   if (isVote && before.role.kind === 'Looking' && 'finalVote' in after.role)
     checkVoteOrder(before, { ...after, role: { ...before.role, proposal: after.role.finalVote.vote } }, report)
   else checkVoteOrder(before, after, report)
+  return violations[0]
+}
+
+/** Checks the invariants of the core's state. */
+export const checkState = (peer: Peer<Transaction>): Violation | undefined => {
+  const violations: Violation[] = []
+  checkPeer(peer, (id, what) => void violations.push({ id, what, clauses: [] }))
   return violations[0]
 }

@@ -23,7 +23,7 @@ import type { Observation } from '../refinement/observation.js'
 import type { Context } from '../refinement/observe.js'
 import { contextOfStep, observeMessage, observeStep } from '../refinement/observe.js'
 import type { Violation } from '../refinement/violation.js'
-import { checkDeliveries, checkElection, checkProposals } from './checks.js'
+import { checkDeliveries, checkElection, checkProposals, checkState } from './checks.js'
 import type { Output, Transaction } from './network.js'
 import { normalize } from './normalize.js'
 import type { Setup } from './setup.js'
@@ -122,7 +122,7 @@ class Host {
     const { state, effects } = this.setup.step(config, before, { kind: 'Started', durable: disk })
     this.peer = state
     this.startsElection = true
-    this.violation ??= checkDeliveries(disk.base, before, state, effects)
+    this.violation ??= checkDeliveries(disk.base, before, state, effects) ?? checkState(state)
     for (const effect of effects) this.execute(effect, contextOfStep(before, state))
   }
 
@@ -139,7 +139,8 @@ class Host {
     this.violation ??=
       (this.setup.hasElections ? checkElection(before, event, state) : undefined) ??
       checkDeliveries(Histories.committedZxid(before.history), before, state, effects) ??
-      checkProposals(state, event, observations, effects)
+      checkProposals(state, event, observations, effects) ??
+      checkState(state)
 
     // Connecting is atomic. After a real election, the leader may be unreachable, so only `Dial` connects.
     const canConnect = !this.setup.hasElections || (event.kind === 'TimerFired' && event.timer === 'learner.reconnect')

@@ -41,7 +41,7 @@ export interface Member extends MemberAddress {
 export interface Configuration {
   /** The zxid of the transaction that proposed this configuration, or zero for a static file (RECFG-9). */
   readonly version: Zxid
-  /** The voters and observers. Invariant: sorted by id, without duplicates. */
+  /** The voters and observers, sorted by id and without duplicates. */
   readonly members: readonly Member[]
   /** The voters and the rule for forming quorums from them. */
   readonly quorums: QuorumSystem

@@ -9,13 +9,13 @@ import type { Sequence } from './sequence.js'
 import type { Zxid } from './zxid.js'
 import * as Zxids from './zxid.js'
 
-/** The in-memory part of a history. Invariant: base ≤ committedZxid ≤ lastZxid. */
+/** The in-memory part of a history. */
 export interface History<T> {
   /** The zxid that precedes `entries`. All transactions up to it are in the snapshot or the applied state. */
   readonly base: Zxid
-  /** The entries in memory. Invariant: their zxids are strictly increasing and greater than `base`. */
+  /** The entries in memory, in zxid order. */
   readonly entries: Sequence<Entry<T>>
-  /** The length of the delivered prefix of `entries`. Invariant: 0 ≤ delivered ≤ entries.length. */
+  /** The length of the delivered prefix of `entries`. */
   readonly delivered: number
 }
 

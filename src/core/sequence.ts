@@ -12,11 +12,11 @@ const CHUNK = 32
 
 /** The elements of `head`, `chunks` and `tail`, in that order. */
 export interface Sequence<A> {
-  /** The remainder of a partly dropped chunk. Invariant: fewer than 32 elements. */
+  /** The remainder of a partly dropped chunk. */
   readonly head: readonly A[]
-  /** The full chunks. Invariant: each has exactly 32 elements. */
+  /** The full chunks. */
   readonly chunks: readonly (readonly A[])[]
-  /** The last elements. Invariant: fewer than 32. */
+  /** The last elements, which do not fill a chunk. */
   readonly tail: readonly A[]
   /** The total number of elements. */
   readonly length: number
@@ -150,3 +150,10 @@ export const lowerBound = <A>(sequence: Sequence<A>, predicate: (element: A) => 
   }
   return search(0, sequence.length)
 }
+
+/** Returns whether the parts have the sizes that the other functions rely on. */
+export const isWellFormed = <A>({ head, chunks, tail, length }: Sequence<A>): boolean =>
+  head.length < CHUNK &&
+  tail.length < CHUNK &&
+  chunks.every((chunk) => chunk.length === CHUNK) &&
+  length === head.length + chunks.length * CHUNK + tail.length

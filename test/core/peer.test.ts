@@ -6,6 +6,7 @@ import type { Premises } from '../../src/core/rules.js'
 import { rules } from '../../src/core/rules.js'
 import * as Sequences from '../../src/core/sequence.js'
 import type { Peer } from '../../src/core/state.js'
+import { validate } from '../../src/core/validate.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { randomOf } from './support/random.js'
 import {
@@ -133,19 +134,13 @@ describe('a Persisted event for an earlier role', () => {
 /** Returns a description of the first violated invariant, if any. */
 const findViolation = (before: Peer<string>, { peer, effects }: Server): string | undefined => {
   const tokens = effects.flatMap((effect) => (effect.kind === 'Persist' ? [effect.token] : []))
-  const zxids = [peer.history.base, ...Sequences.toArray(peer.history.entries).map(({ zxid }) => zxid)]
-  if (peer.pending.length >= peer.nextToken) return 'more writes are pending than were issued'
   if (tokens.some((token, index) => token !== before.nextToken + index)) return 'tokens are not consecutive'
   if (peer.nextToken !== before.nextToken + tokens.length) return 'a token was allocated without a Persist effect'
-  if (peer.currentEpoch > peer.acceptedEpoch) return 'currentEpoch exceeds acceptedEpoch'
   if (peer.acceptedEpoch < before.acceptedEpoch) return 'acceptedEpoch decreased'
   if (peer.incarnation < before.incarnation) return 'the incarnation decreased'
-  if (peer.history.delivered > peer.history.entries.length) return 'the delivered count exceeds the number of entries'
-  if (zxids.some((zxid, index) => index > 0 && !Zxids.isAfter(zxid, zxids[index - 1] ?? Zxids.ZERO)))
-    return 'the history is out of order'
   if (peer.service.kind !== 'NotServing' && (peer.role.kind === 'Looking' || peer.role.kind === 'Stopped'))
     return 'the server is serving while Looking or Stopped'
-  return undefined
+  return validate(peer)[0]
 }
 
 describe('arbitrary events', () => {

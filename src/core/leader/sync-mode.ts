@@ -30,7 +30,7 @@ export interface SyncSource<T> {
   readonly history: History<T>
   /** The last committed zxid. For a prospective leader, this is the end of the initial history. */
   readonly end: Zxid
-  /** The last delivered zxid, at which a snapshot would be taken. Invariant: applied ≤ end. */
+  /** The last delivered zxid, at which a snapshot would be taken. `end` is never before it. */
   readonly applied: Zxid
   /** The highest zxid that is durable on the leader's disk. */
   readonly durable: Zxid
