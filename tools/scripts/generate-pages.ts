@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { generatedFiles } from './pages/generated.js'
+import { generatedFiles, pageOfActions } from './pages/generated.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const files = generatedFiles(root)
+const files = [...generatedFiles(root), pageOfActions(root)]
 for (const { file, text } of files) writeFileSync(join(root, file), text)
 console.log(`${files.length} files → docs`)
