@@ -22,8 +22,8 @@ export const LESSONS = [
   'docs/one-change-of-leader.md',
   'docs/zab-in-one-page.md',
   'docs/zab-and-raft.md',
-  'docs/build-your-own-zab.md',
   'docs/why-zab-is-safe.md',
+  'docs/build-your-own-zab.md',
   'docs/exercises.md',
 ]
 
