@@ -8,8 +8,7 @@ const read = (file: string): string => readFileSync(new URL(`../../proofs/${file
 
 it('states a case for each action of the specification', () => {
   const cases = read('source/Spec/Statement.lean').match(/(?<=IsStep state \(Zab\.)\w+/g)
-  // `logProposal` only calls `synchronize`, which zab.test.ts checks.
-  expect(new Set([...(cases ?? []), 'logProposal'])).toEqual(new Set(Object.keys(Zab)))
+  expect(new Set(cases)).toEqual(new Set(Object.keys(Zab)))
 })
 
 /** Matches an import of a function of state.ts that returns a changed state. */

@@ -1,9 +1,9 @@
 import Ensemble.Protocol.Contract
 import Source.Values
 /-!
-# Quorums intersect
+# Quorums across a change
 
-Any two quorums of one system have a server in common, also across a change that `overlap` accepts.
+Quorums intersect across a change that `overlap` accepts. For one system, Spec/Tie/History.lean shows that they do.
 
 `first` and `second` are quorum systems, and `p` and `q` are sets of servers.
 -/
@@ -83,17 +83,6 @@ private theorem isQuorum_groups (grouped : first.kind ≠ "Majority") : Quorum.i
   simp [Quorum.isQuorum, grouped, scalesOf, List.countP_eq_length_filter, List.filter_map, Function.comp_def]
   omega
 
-/-- The weights of two disjoint sets add up to at most the weight of the group. -/
-private theorem disjoint_weights (disjoint : ¬∃ m, p m ∧ q m) (weights : ∀ member ∈ group.members, 0 ≤ member.weight) :
-    Quorum.totalWeight group p + Quorum.totalWeight group q ≤ Quorum.totalWeight group fun _ => true := by
-  have sums (l : List V) (weights : ∀ x ∈ l, 0 ≤ x.weight) {a b c : Int} (start : a + b ≤ c) :
-      l.foldl (fun sum x => if p x.id then sum + x.weight else sum) a +
-        l.foldl (fun sum x => if q x.id then sum + x.weight else sum) b ≤ l.foldl (· + ·.weight) c := by
-    induction l generalizing a b c with
-    | nil => exact start
-    | cons x l ih => exact ih (by grind) (by grind)
-  exact sums _ weights (by decide)
-
 /-- No server occurs twice in one group, or in two groups. -/
 private theorem distinct_members (valid : AreValid first) (grouped : first.kind ≠ "Majority") :
     (∀ group ∈ first.groups, group.members.Pairwise (·.id ≠ ·.id)) ∧
@@ -126,23 +115,6 @@ private theorem same_weights (one : group.members.Pairwise (·.id ≠ ·.id)) (t
 
 /-! ## The theorems -/
 
-/-- QUO-1, QUO-2: two quorums share a server, with majorities and with weighted groups. -/
-theorem AreValid.intersect (valid : AreValid first) : Overlap first first := by
-  intro p q one other
-  by_cases majority : first.kind = "Majority"
-  · rw [isQuorum_majority majority] at one other
-    exact (parts_overlap (l := idsOf first) (by omega)).imp fun _ => And.right
-  -- Both quorums win some group.
-  rw [isQuorum_groups majority] at one other
-  obtain ⟨weigh, scale, won⟩ := parts_overlap (l := scalesOf first)
-    (p := fun weigh => weigh (fun _ => true) < 2 * weigh p) (q := fun weigh => weigh (fun _ => true) < 2 * weigh q)
-    (by omega)
-  obtain ⟨group, member, rfl⟩ := List.mem_map.1 (List.mem_filter.1 scale).1
-  refine Classical.byContradiction fun disjoint => ?_
-  have sums := disjoint_weights disjoint (valid.weights group member)
-  simp at won
-  omega
-
 /-- Systems that differ only in their order have the same quorums. -/
 theorem AreValid.same (valid : AreValid first) (other : AreValid second) (same : Quorum.areSame first second) :
     Quorum.isQuorum first = Quorum.isQuorum second := by
@@ -161,12 +133,11 @@ theorem AreValid.same (valid : AreValid first) (other : AreValid second) (same :
 /-- RECFG-1: majorities overlap if their voters differ by at most one. -/
 theorem AreValid.overlap (valid : AreValid first) (other : AreValid second) (near : Quorum.overlap first second) :
     Overlap first second := by
-  intro p q old new
   by_cases majority : first.kind = "Majority" ∧ second.kind = "Majority"
   · simp [Quorum.overlap, majority, count_eq majority.1, count_eq majority.2, isVoter_eq valid, isVoter_eq other]
       at near
-    exact majorities_overlap ⟨distinct_ids valid, distinct_ids other⟩ (by omega)
+    exact .inr fun p q old new => majorities_overlap ⟨distinct_ids valid, distinct_ids other⟩ (by omega)
       ((isQuorum_majority majority.1).1 old) ((isQuorum_majority majority.2).1 new)
-  · exact valid.intersect p q old (valid.same other (by simpa [Quorum.overlap, majority] using near) ▸ new)
+  · exact .inl (valid.same other (by simpa [Quorum.overlap, majority] using near))
 
 end Ensemble

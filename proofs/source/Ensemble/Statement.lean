@@ -647,8 +647,8 @@ structure Safe (origin : Origin) (world : World) : Prop where
 
 /--
 **The theorem.** Theorem.lean proves it. Properties.lean states the six delivery properties of the Zab paper under the
-same assumptions, among them that a leader has proposed every new entry. Witness.lean shows runs that meet the
-assumptions, deliver entries and change the voters.
+same assumptions, among them that a leader has proposed every new entry. Refinement.lean states that the ensemble
+follows spec/zab.ts. Witness.lean shows runs that meet the assumptions, deliver entries and change the voters.
 -/
 def IsSafe : Prop := Always Safe
 

@@ -1,4 +1,4 @@
-import Ensemble.Properties
+import Ensemble.Refinement
 import Source.Values
 /-!
 # The statement is not vacuous
@@ -13,7 +13,7 @@ runs that meet all assumptions. Servers receive only votes and messages that oth
 
 The file uses nothing from the proof. Start with the section "A new ensemble".
 
-Every value of the type `Run` carries a proof that its world is `Reachable`. An action checks its preconditions when it
+Every value of the type `Run` carries a proof that the theorems cover its world. An action checks its preconditions when it
 runs, and otherwise leaves the world unchanged, so a scenario needs no proof. The kernel checks that, in `isReachable`.
 The `#guard` commands evaluate the scenarios with Lean's interpreter, and check what has happened in them. Only these
 commands say that the scenarios are not empty, so they are trusted.
@@ -152,13 +152,24 @@ def votesOf (n : Int) (config peer event : V) : List Vote :=
   ((Core.Peer.step config peer event).get "effects").list.filterMap fun effect =>
     if (effect.get "kind").str = "Notify" then some ⟨n, (effect.get "to").int, effect.get "notification"⟩ else none
 
+/-- `Always` applies to the world, and `Refines` to a run that ends with it. -/
+def IsCovered (origin : Origin) (world : World) : Prop :=
+  Reachable origin world ∧ ∃ worlds length, IsRun origin worlds length ∧ worlds length = world
+
+theorem IsCovered.step {origin world later} (next : IsNext origin world later) :
+    IsCovered origin world → IsCovered origin later
+  | ⟨reachable, worlds, length, ⟨first, steps⟩, ends⟩ =>
+    have ⟨_, _, same, moves, disabled, short, _⟩ := next
+    ⟨same ▸ reachable.step moves (same ▸ disabled) short,
+      fun i => if i ≤ length then worlds i else later, length + 1, ⟨by simpa, by grind⟩, by grind⟩
+
 /-- A reachable world. Each host has received a prefix of what the other end has sent, which implies rule 5. -/
 structure Run (origin : Origin) where
   servers : List (Int × Server) := []
   (votesInFlight votesReceived : List Vote := [])
   /-- An action was left out, because its precondition was false. -/
   hasSkipped : Bool := false
-  reachable : Reachable origin (worldOf origin servers)
+  covered : IsCovered origin (worldOf origin servers)
   down : ∀ k, (worldOf origin servers k.learner).host.receivedDown k <+:
     (worldOf origin servers k.leader).host.sentDown k
   up : ∀ k, (worldOf origin servers k.leader).host.receivedUp k <+: (worldOf origin servers k.learner).host.sentUp k
@@ -173,7 +184,7 @@ def Run.skip : Run origin := { r with hasSkipped := true }
 
 /-- No server has started. -/
 def Run.initial (origin) : Run origin :=
-  { reachable := .initially, down _ := List.prefix_rfl, up _ := List.prefix_rfl }
+  { covered := ⟨.initially, fun _ => _, 0, ⟨rfl, nofun⟩, rfl⟩, down _ := List.prefix_rfl, up _ := List.prefix_rfl }
 
 /-- Server `n` makes one move, in which it keeps all that it has sent, and receives only what was sent to it. -/
 def Run.move (n next) (moves : Moves origin r.world n (r.world n) next) (votes : List Vote)
@@ -182,14 +193,16 @@ def Run.move (n next) (moves : Moves origin r.world n (r.world n) next) (votes :
     (up : ∀ k, k.leader = n → next.host.receivedUp k <+: (r.host k.learner).sentUp k) : Run origin :=
   let servers := (n, next) :: r.servers.filter (·.1 ≠ n)
   have same : worldOf origin servers = r.world.set n next := worldOf_set ..
-  if allowed : next.host.disk.log.length < 2 ^ 53 ∧ ∀ one ∈ servers, ¬AllowsReconfiguration one.2.host.config →
+  if allowed : (next.host.disk.log.length < 2 ^ 53 ∧
+      ∀ entry ∈ next.host.broadcasts, epochOf entry < 2 ^ 53 ∧ (zxidOf entry).counter < 2 ^ 53) ∧
+      ∀ one ∈ servers, ¬AllowsReconfiguration one.2.host.config →
       ∀ other ∈ servers, origin.IsListedIn other.2.host.config ∧ ∀ entry ∈ origin.history ++ other.2.host.broadcasts,
         isReconfiguration entry → Core.Quorum.areSame (quorumsOf entry) origin.quorums then
     have mayDisable : MayDisable origin (worldOf origin servers) := fun m started disabled n alsoStarted =>
       allowed.2 (m, _) (mem_of_hasStarted started) disabled (n, _) (mem_of_hasStarted alsoStarted)
     { r with
       servers, votesInFlight := r.votesInFlight ++ votes
-      reachable := same ▸ r.reachable.step moves (same ▸ mayDisable) allowed.1
+      covered := r.covered.step ⟨n, next, same, moves, mayDisable, allowed.1⟩
       down k := by
         have := r.down k; have := down k; have := (sent k).left
         rw [same]; grind [World.set, List.IsPrefix.trans]
@@ -550,14 +563,14 @@ def enabled := partlyEnabled |>.start 1 |>.follow (link 1 2 (serial := 1))
 -- The assumptions have allowed every action. In particular, rule 8 has withheld no vote.
 #guard !reconfigured.hasSkipped && !restored.hasSkipped && !enabled.hasSkipped
 
-/-- The three runs meet the assumptions of `Always`, so both theorems apply to them. -/
-def IsReachable : Prop := blank.IsValid ∧ backup.IsValid ∧
-  Reachable blank reconfigured.world ∧ Reachable backup restored.world ∧ Reachable blank enabled.world
+/-- The three runs meet the assumptions of `Always` and of `Refines`, so all three theorems apply to them. -/
+def IsReachable : Prop := (blank.IsValid ∧ blank.epoch < 2 ^ 53) ∧ (backup.IsValid ∧ backup.epoch < 2 ^ 53) ∧
+  IsCovered blank reconfigured.world ∧ IsCovered backup restored.world ∧ IsCovered blank enabled.world
 
 theorem isReachable : IsReachable := by
   have valid : AreValid (majorityOf founders) := by constructor <;> simp [Core.Quorum.votersOf, majorityOf, founders]
-  refine ⟨⟨valid, nofun, ?_, by decide⟩, ⟨valid, ?_, ?_, by decide⟩,
-    reconfigured.reachable, restored.reachable, enabled.reachable⟩
+  refine ⟨⟨⟨valid, nofun, ?_, by decide⟩, by decide⟩, ⟨⟨valid, ?_, ?_, by decide⟩, by decide⟩,
+    reconfigured.covered, restored.covered, enabled.covered⟩
   · unfold Sorted; decide
   · simpa [backup, isReconfiguration, quorumsOf, ensembleOf] using valid
   · unfold Sorted; decide

@@ -7,6 +7,7 @@ branch to it. The rest of this file has routine consequences, which Safety.lean 
 -/
 
 namespace Model
+open Ensemble (Zxid)
 variable {s : State} {e : Int} {h x y L : Zxid}
 
 structure Tree (s : State) : Prop where
@@ -39,7 +40,7 @@ structure Tree (s : State) : Prop where
 -- These lines let the tactic `grind` use the first rules of `Tree` by itself.
 theorem Tree.facts (tree : Tree s) (has : s.Contains h x) : x ≤ h ∧ x.epoch ≤ h.epoch ∧ s.origin.epoch ≤ x.epoch ∧
     s.Contains h h ∧ s.Contains x x ∧ s.Contains x s.origin := by
-  have := tree.path has; have := tree.path this.2.2.2; grind [Zxid.le_def]
+  have := tree.path has; have := tree.path this.2.2.2; grind [Zxid.le_iff]
 grind_pattern Tree.facts => Tree s, s.Contains h x where guard s.Contains h x
 grind_pattern Tree.trans => Tree s, s.Contains h y, s.Contains y x where
   y =/= h; y =/= x; guard s.Contains h y; guard s.Contains y x

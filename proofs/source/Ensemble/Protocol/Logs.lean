@@ -1,34 +1,16 @@
 import Ensemble.Protocol.Contract
 /-!
-# Zxids, sorted logs and transcripts
+# Sorted logs and transcripts
 
-Both halves of the proof use these lemmas. Zxids form a linear order, so `grind` can reason about them. The last zxid
-of a prefix determines that prefix within a sorted log. Whatever `offered`, `reported` and `isMarked` find in a
-transcript stays true as the transcript grows.
+Both halves of the proof use these lemmas. The last zxid of a prefix determines that prefix within a sorted log.
+Whatever `offered`, `reported` and `isMarked` find in a transcript stays true as the transcript grows.
 
-`a`, `b` and `z` are zxids, capital letters are logs, `x` is an entry, `m` a message and `s` a stream. `up` and `down`
+`z` is a zxid, capital letters are logs, `x` is an entry, `m` a message and `s` a stream. `up` and `down`
 are the messages from the learner and from the leader, and a prime marks the same list at a later time.
 -/
 
 namespace Ensemble
-variable {a b z : Zxid} {A B H : Log} {x : V} {up up' down down' : List Message} {m : Message} {s : Stream}
-
-/-! ## Zxids -/
-
-theorem Zxid.lt_iff : a < b ↔ a.epoch < b.epoch ∨ (a.epoch = b.epoch ∧ a.counter < b.counter) := Iff.rfl
-theorem Zxid.le_iff : a ≤ b ↔ a.epoch < b.epoch ∨ (a.epoch = b.epoch ∧ a.counter ≤ b.counter) := Iff.rfl
-theorem Zxid.eq_iff : a = b ↔ a.epoch = b.epoch ∧ a.counter = b.counter := by cases a; cases b; simp
-
-instance : Std.IsLinearOrder Zxid where
-  le_refl _ := by simp [Zxid.le_iff]
-  le_trans _ _ _ := by simp only [Zxid.le_iff]; omega
-  le_antisymm _ _ := by simp only [Zxid.le_iff, Zxid.eq_iff]; omega
-  le_total _ _ := by simp only [Zxid.le_iff]; omega
-
-instance : Std.LawfulOrderLT Zxid := ⟨fun _ _ => by simp only [Zxid.le_iff, Zxid.lt_iff]; omega⟩
-
-@[simp] theorem Zxid.le_refl : a ≤ a := by grind
-theorem Zxid.le_trans (first : a ≤ b) (second : b ≤ z) : a ≤ z := Std.le_trans first second
+variable {z : Zxid} {A B H : Log} {x : V} {up up' down down' : List Message} {m : Message} {s : Stream}
 
 /-! ## Logs -/
 

@@ -118,7 +118,7 @@ theorem canReconfigure_overlap (accepted : Js.isRight (Reconfiguration.canReconf
       Quorum.overlap (fields p).known.lastSeen.quorums (proposed.get "quorums") := by
     revert accepted
     each_right
-  · simpa only [Overlap, old.same new same] using old.intersect
+  · exact .inl (old.same new same)
   · exact old.overlap new near
 
 attribute [local folded] Reconfiguration.canReconfigure
