@@ -30,7 +30,7 @@ it.each(['theorem', 'noncomputable abbrev', 'inductive'])('names the %s that con
 })
 
 it('names the theorems that depend on the module, and the functions in the failed proof', () => {
-  const theorems = ['Ensemble.isSafe', 'Ensemble.hasDeliveryProperties']
+  const theorems = ['Ensemble.isSafe', 'Ensemble.hasDeliveryProperties', 'Ensemble.refines']
   expect(rejected('failed')).toMatchObject({ theorems, functions: [NEWER] })
 })
 

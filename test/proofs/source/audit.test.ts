@@ -4,7 +4,7 @@
  */
 import { beforeAll, expect, it } from 'vitest'
 import { buildWithLake } from '../../../proofs/source/lake.js'
-import { read, THEOREMS } from '../../../proofs/source/project.js'
+import { read, THEOREMS, trustedFilesOf } from '../../../proofs/source/project.js'
 import { showProblem, verdictOf } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { sized } from '../../support/campaign.js'
@@ -22,8 +22,14 @@ it('proves the theorems from the standard axioms', async () => {
   const build = await buildProofs(projectAfter([]), { jobs: 2, targets: ['Audit'] })
   const { theorems, problems } = verdictOf([...THEOREMS.keys()], build, () => expect.unreachable(build.output))
   expect(problems.map(showProblem)).toEqual([])
-  const main = ['Ensemble.isSafe', 'Lease.isSafe', 'Replay.isExact', 'Spec.isSafe']
+  const main = ['Ensemble.isSafe', 'Ensemble.refines', 'Lease.isSafe', 'Replay.isExact', 'Spec.isSafe']
   expect(theorems.map(({ name }) => name)).toEqual(expect.arrayContaining(main))
+})
+
+it('lists the statements among the trusted files, and no proof', () => {
+  const trusted = trustedFilesOf(ROOT).map((file) => file.replace('proofs/source/', ''))
+  expect(trusted).toEqual(expect.arrayContaining(['Ensemble/Refinement.lean', 'Spec/Statement.lean', 'Source/Js.lean']))
+  expect(trusted.filter((file) => read(ROOT, file) === '' || file.endsWith('Theorem.lean'))).toEqual([])
 })
 
 const STATEMENTS = `def Source.Honest : Prop := 1 = 1

@@ -1,8 +1,10 @@
-/** Checks whether servers deliver conflicting histories in one of the fuzzer's runs. Tests bundle it with a bug. */
+/** Checks one of the fuzzer's runs for what the theorems about the core exclude. Tests bundle this with a bug. */
 import type { Variation } from '../../../simulation/museum/bug.js'
 import { worldOf } from '../../../simulation/museum/variation-world.js'
+import { refinement } from '../../../simulation/refinement/refinement.js'
 import { drawCommands } from '../../../simulation/schedules/workloads/workloads.js'
 import type { Command } from '../../../simulation/world/command.js'
+import type { Checker } from '../../../simulation/world/options.js'
 import type { Report, WorldHooks } from '../../../simulation/world/world-hooks.js'
 import { makeWorld } from '../../../simulation/world/world.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -34,11 +36,18 @@ const watchForConflict = (report: Report): WorldHooks => {
   }
 }
 
-/** Returns whether the schedule with this seed ends in a conflict. No other checker can stop the run earlier. */
-export const hasConflict = (variation: Variation, seed: number): boolean => {
+/** Returns what the checker finds in the schedule with this seed. No other checker can stop the run earlier. */
+const findingOf = (checker: Checker, variation: Variation, seed: number): string | undefined => {
   const options = worldOf(variation, seed)
   const { view, start } = makeWorld(options, server)
-  const world = start([watchForConflict(view.report)])
+  const world = start([checker(options, view.report)])
   for (const command of drawCommands(options, variation.schedule).filter(isAssumed)) world.run(command)
-  return world.violation()?.clause === CONFLICT
+  return world.violation()?.clause
 }
+
+/** Returns whether the schedule with this seed ends in a conflict. */
+export const hasConflict = (variation: Variation, seed: number): boolean =>
+  findingOf((_, report) => watchForConflict(report), variation, seed) === CONFLICT
+
+/** Returns the first action whose guards are false in the schedule with this seed, if there is one. */
+export const forbiddenActionOf = (seed: number): string | undefined => findingOf(refinement(), {}, seed)

@@ -1,7 +1,8 @@
 /**
  * Tests that Lean rejects a core that breaks the rules for lost disks, reconfiguration or tokens, or that does nothing.
- * It must also reject a wrong rule for a znode, and a weakened guard of the specification. museum.test.ts has more bugs
- * of the core, and repair.test.ts has its harmless changes. lease.test.ts has the weakened rules of the lease.
+ * It must also reject a wrong rule for a znode, and a guard of the specification that is too weak or too strong.
+ * museum.test.ts has more bugs of the core, and repair.test.ts has its harmless changes. lease.test.ts has the weakened
+ * rules of the lease.
  */
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'
@@ -11,7 +12,7 @@ import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
 import type { Bug, Edit } from './edits.js'
 import { applied, LOST_DISK_BUGS, RECONFIGURATION_BUGS } from './edits.js'
-import { HARMLESS_EDITS, LATER_COMMIT_COUNTS, WEAKENED_GUARDS } from './spec-edits.js'
+import { HARMLESS_EDITS, LATER_COMMIT_COUNTS, STRENGTHENED_GUARDS, WEAKENED_GUARDS } from './spec-edits.js'
 
 beforeAll(addLeanToPath)
 
@@ -21,6 +22,7 @@ const PROPOSES_NOTHING = { file: 'rules.ts', from: 'last.counter < Zxids.MAX_COU
 it('has only edits that apply to the current source', () => {
   applied([...LOST_DISK_BUGS, ...RECONFIGURATION_BUGS, SKIPS_A_TOKEN, PROPOSES_NOTHING])
   applied([...Object.values(WEAKENED_GUARDS), LATER_COMMIT_COUNTS], 'spec')
+  applied(Object.values(STRENGTHENED_GUARDS), 'spec')
   applied(HARMLESS_EDITS, 'spec')
 })
 
@@ -80,27 +82,39 @@ it('accepts equivalent rules for cversion and pzxid', { tags: 'full' }, async ()
   expect(problems).toMatchObject([{ kind: 'Incomplete', output: expect.stringContaining('Built Replay.Theorem') }])
 })
 
-/** Returns the problems of the theorem about the specification, after these edits of spec. */
+/** The proofs that read the guards of the specification: that they suffice, that runs exist, and that they hold. */
+const SPEC_TARGETS = ['Spec.Theorem', 'Spec.Witness', 'Spec.Tie.Runs']
+
+/** Returns the problems of those proofs, after these edits of spec. */
 const problemsOfSpec = async (edits: readonly Edit[]) =>
-  (await checkSource(ROOT, { jobs: 2, targets: ['Spec.Theorem', 'Spec.Witness'] }, applied(edits, 'spec'))).problems
+  (await checkSource(ROOT, { jobs: 2, targets: SPEC_TARGETS }, applied(edits, 'spec'))).problems
 
 /** Matches a problem that leaves the theorem unproved, and that names this function of spec. */
-const reportOf = (file: string, name: string): unknown =>
+const reportOf = (theorem: string, file: string, name: string): unknown =>
   expect.objectContaining({
-    theorems: ['Spec.isSafe'],
+    theorems: expect.arrayContaining([theorem]),
     functions: expect.arrayContaining([expect.stringMatching(`^spec/${file}:\\d+ ${name}$`)]),
   })
 
 it('names each action of the specification whose guard is weakened', { tags: 'full' }, async () => {
-  const reports = Object.keys(WEAKENED_GUARDS).map((action) => reportOf('zab.ts', action))
+  const reports = Object.keys(WEAKENED_GUARDS).map((action) => reportOf('Spec.isSafe', 'zab.ts', action))
   expect(await problemsOfSpec(Object.values(WEAKENED_GUARDS))).toEqual(expect.arrayContaining(reports))
 })
 
-it('rejects voters whose change only a later epoch has committed', { tags: 'full' }, async () => {
-  expect(await problemsOfSpec([LATER_COMMIT_COUNTS])).toContainEqual(reportOf('voters.ts', 'votersOf'))
+it('names each action with a guard that the core does not meet, and still proves it safe', {
+  tags: 'full',
+}, async () => {
+  const problems = await problemsOfSpec(Object.values(STRENGTHENED_GUARDS))
+  const reports = Object.keys(STRENGTHENED_GUARDS).map((action) => reportOf('Ensemble.refines', 'zab.ts', action))
+  expect(problems).toEqual(expect.arrayContaining(reports))
+  expect(problems).not.toContainEqual(expect.objectContaining({ theorems: expect.arrayContaining(['Spec.isSafe']) }))
 })
 
-it('needs no repair for added or moved guards, or for one that agreement does not need', { tags: 'full' }, async () => {
-  const built = [{ kind: 'Incomplete', output: expect.stringContaining('Built Spec.Theorem') }]
+it('rejects voters whose change only a later epoch has committed', { tags: 'full' }, async () => {
+  expect(await problemsOfSpec([LATER_COMMIT_COUNTS])).toContainEqual(reportOf('Spec.isSafe', 'voters.ts', 'votersOf'))
+})
+
+it('needs no repair for moved guards, or for a weaker one that agreement does not need', { tags: 'full' }, async () => {
+  const built = [{ kind: 'Incomplete', output: expect.stringContaining('Build completed successfully') }]
   expect(await problemsOfSpec(HARMLESS_EDITS)).toMatchObject(built)
 })

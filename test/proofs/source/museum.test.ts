@@ -1,6 +1,7 @@
 /**
  * Tests that Lean rejects bugs of the museum that are written into src/core. A proof can also fail after a harmless
- * edit, so the fuzzer must show that the same edit causes conflicting histories.
+ * edit, so the fuzzer must show that the same edit causes conflicting histories, or a step that the specification
+ * forbids.
  */
 import { beforeAll, expect, it } from 'vitest'
 import { checkSource } from '../../../proofs/source/check.js'
@@ -16,15 +17,20 @@ import { applied, loadEdited } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-interface MuseumEdit {
-  readonly id: CatalogueId
+const THEOREMS = ['Ensemble.isSafe', 'Ensemble.refines']
+
+interface Rejection {
   readonly edits: readonly Edit[]
-  /** The ensemble and the workload in which the fuzzer finds a conflict. */
-  readonly variation: Pick<Variation, 'options' | 'schedule'>
   /** The module whose proof must fail. The test builds no later module. */
   readonly module: string
   /** The TypeScript function that the failure must name, in the form `file name`. */
   readonly culprit: string
+}
+
+interface MuseumEdit extends Rejection {
+  readonly id: CatalogueId
+  /** The ensemble and the workload in which the fuzzer finds a conflict. */
+  readonly variation: Pick<Variation, 'options' | 'schedule'>
 }
 
 const BUGS: readonly MuseumEdit[] = [
@@ -110,11 +116,29 @@ it.each(sized(GATE_BUGS, BUGS))('finds a conflict that only $id causes', async (
   expect(Conflict.hasConflict(variation, seed ?? 0), `the unedited core, with seed ${seed}`).toBe(false)
 })
 
-it.each(sized(GATE_BUGS, BUGS))('rejects $id in Lean', async ({ edits, module, culprit }) => {
+/** Expects that Lean blames the culprit, and proves neither safety nor refinement. */
+const expectRejection = async ({ edits, module, culprit }: Rejection): Promise<void> => {
   const { problems } = await checkSource(ROOT, { jobs: 2, targets: [module] }, applied(edits))
   const functions = problems.flatMap((problem) =>
-    problem.kind === 'Rejected' && problem.theorems.includes('Ensemble.isSafe') ? problem.functions : [],
+    problem.kind === 'Rejected' && THEOREMS.every((name) => problem.theorems.includes(name)) ? problem.functions : [],
   )
   const culprits = functions.map((origin) => origin.replace(/:\d+/, ''))
   expect(culprits, problems.map(showProblem).join('\n')).toContain(`src/core/${culprit}`)
+}
+
+it.each(sized(GATE_BUGS, BUGS))('rejects $id in Lean', expectRejection)
+
+/** After a DIFF, the learner adopts the epoch without storing the entries that it has received. */
+const ADOPTS_EARLY: Rejection = {
+  edits: [{ file: 'synchronization.ts', from: 'undefined && entries.length === 0', to: 'undefined' }],
+  module: 'Ensemble.Handlers.Learner.Synchronization',
+  culprit: 'synchronization.ts onNewLeader',
+}
+
+it('finds that the specification forbids an adoption before the history is stored', async () => {
+  const edited = await loadEdited<typeof Conflict>('test/proofs/source/conflict.ts', applied(ADOPTS_EARLY.edits))
+  const seed = SEEDS.find((each) => edited.forbiddenActionOf(each) !== undefined) ?? 0
+  expect([edited.forbiddenActionOf(seed), Conflict.forbiddenActionOf(seed)]).toEqual(['adopt', undefined])
 })
+
+it('rejects that adoption in Lean', { tags: 'full' }, () => expectRejection(ADOPTS_EARLY))

@@ -1,4 +1,4 @@
-/** Edits of spec: unsafe ones that must break the theorem about the specification, and harmless ones that must not. */
+/** Edits of spec: unsafe ones, ones that the core does not follow, and harmless ones that must break no theorem. */
 import type { Edit } from './edits.js'
 
 const inZab = (from: string, to: string): Edit => ({ file: 'zab.ts', from, to })
@@ -22,6 +22,19 @@ export const WEAKENED_GUARDS: Readonly<Record<string, Edit>> = {
   repair: inZab(' && isAfter(point, fence)', ''),
 }
 
+/** Safe guards that the core does not meet. Each breaks the lemma of its action, so one build shows them all. */
+export const STRENGTHENED_GUARDS: Readonly<Record<string, Edit>> = {
+  // A server skips the epochs that it has missed.
+  promise: inZab("'not promised before':", "'the next epoch': epoch <= acceptedEpoch + 1, 'not promised before':"),
+  // A crash may stop a truncation halfway.
+  synchronize: inZab(' || isHalfway', ' || (isHalfway && false)'),
+  // A leader proposes while earlier proposals are outstanding.
+  propose: inZab(
+    "'the epoch is established':",
+    "'nothing is outstanding': contains(state, committed, history), 'the epoch is established':",
+  ),
+}
+
 export const LATER_COMMIT_COUNTS: Edit = {
   file: 'voters.ts',
   from: 'each <= epoch &&',
@@ -34,5 +47,4 @@ const NOT_PROMISED_BEFORE = "      'not promised before': epoch !== acceptedEpoc
 export const HARMLESS_EDITS: readonly Edit[] = [
   inZab('isSnapshot || contains(', 'true || isSnapshot || contains('),
   inZab(NOT_PROMISED_BEFORE + NO_LATER_PROMISE, NO_LATER_PROMISE + NOT_PROMISED_BEFORE),
-  inZab("'a quorum has acknowledged':", "'the counter is positive': zxid.counter > 0, 'a quorum has acknowledged':"),
 ]

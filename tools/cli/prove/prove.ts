@@ -36,6 +36,8 @@ interface Result extends Verdict {
   /** The version of Lean. */
   readonly lean: string
   readonly seconds: number
+  /** The Lean files that say what is proved, by their paths in the checkout. */
+  readonly trusted: readonly string[]
 }
 
 /** Checks the proofs with Lean, prints the verdict and returns the exit code. */
@@ -66,12 +68,19 @@ const proveWith = async (lean: string, flags: Flags): Promise<number> => {
   const startMs = performance.now()
   // The package does not include TypeScript's compiler, which the translator needs.
   const { checkSource } = await import('../../../proofs/source/check.js')
+  const { trustedFilesOf } = await import('../../../proofs/source/project.js')
   const verdict = await checkSource(checkout(), { jobs: flags.jobs, signal: stop.signal, onProgress })
   line.end()
   if (stop.signal.aborted)
     return reportInterruption(flags, `interrupted, so nothing is proved. The last step was: ${status}`)
   const seconds = Math.round((performance.now() - startMs) / 1000)
-  const result = { proved: verdict.problems.length === 0, lean, seconds, ...verdict }
+  const result = {
+    proved: verdict.problems.length === 0,
+    lean,
+    seconds,
+    trusted: trustedFilesOf(checkout()),
+    ...verdict,
+  }
   await printResult(flags, result, render(result))
   // A failed build does not refute a theorem, so the result is inconclusive.
   return result.proved ? EXIT.held : EXIT.unknown
@@ -95,15 +104,15 @@ const howToInstall = (version: string): string => `Install Lean ${version} (4 GB
 const reportUnavailable = (why: string): number =>
   reportUsageError(`${why}\nTo check a small ensemble with only Node, run:\n  ${zabCommand(EXPLORE)}`)
 
-/** Lists the problems if there are any. Otherwise lists the proved theorems with their axioms. */
-const render = ({ proved, lean, seconds, theorems, problems }: Result): string => {
+/** Lists the problems if there are any. Otherwise lists the proved theorems with their axioms, and the trusted files. */
+const render = ({ proved, lean, seconds, trusted, theorems, problems }: Result): string => {
   if (!proved) return [...problems.map(showProblem), '', `NOT proved. ${REMEDY}`].join('\n')
-  // Each library has one main theorem. The other results are its corollaries and its witness.
   const libraries = [...new Set(theorems.map(({ name }) => name.replace(/\..*/, '')))]
   return [
     ...theorems.map(
       ({ name, statement, axioms }) => `${statement}\n'${name}' depends on axioms: [${axioms.join(', ')}]`,
     ),
-    `proved: ${libraries.length} theorems (${libraries.join(', ')}) in ${seconds} s, with Lean ${lean}`,
+    ['The theorems mean only what these trusted files say:', ...trusted].join('\n  '),
+    `proved: ${theorems.length} theorems (${libraries.join(', ')}) in ${seconds} s, with Lean ${lean}`,
   ].join('\n\n')
 }
