@@ -165,7 +165,7 @@ export const describeDifference = (
  * request names the version, so at most one succeeds if several servers print different ones.
  */
 const describeChange = (
-  { ensemble, removedMembers = [] }: StartConfiguration,
+  { ensemble, removedMembers = [], serversSpeakTls }: StartConfiguration,
   committed: Configuration,
 ): string | undefined => {
   if ([ensemble, committed].some(({ quorums }) => quorums.kind !== 'Majority'))
@@ -180,6 +180,9 @@ const describeChange = (
   if (joiner === undefined) return undefined
   if (removedMembers.some((old) => old.id === joiner.id && !hasSameAddresses(old, joiner)))
     return `give server ${joiner.id} a new id, because its old host could vote`
-  const member = { ...joiner, ...memberOf(committed, joiner.id), role: joiner.role }
+  const known = memberOf(committed, joiner.id)
+  // With TLS, only a sole voter admits a server that no request has added (EDGE-1).
+  const mustObserve = serversSpeakTls && known === undefined && votersOf(committed.quorums).length > 1
+  const member = { ...joiner, ...known, role: mustObserve ? 'observer' : joiner.role }
   return send(`-add ${shellQuote(lineOf(member) + (member.clientAddress ? '' : ';CLIENT_PORT'))}`)
 }

@@ -27,7 +27,7 @@ export interface Host extends Network {
   readonly extras?: Extras
   /** Enables the assertions that are too slow for production. */
   readonly hasExpensiveAssertions?: boolean
-  /** Makes a server without `extras` admit only members, as a certificate from `zab init` does. The fuzzer has no TLS. */
+  /** Makes a server without `extras` admit only members, as TLS between the servers does. The fuzzer has no TLS. */
   readonly admitsOnlyMembers?: boolean
   /** Wraps the driver at each start of a server. The fuzzer sees every event and effect through this hook. */
   readonly wrapDriver?: (driver: Driver) => Driver

@@ -23,8 +23,6 @@ export interface TlsPeer {
   readonly subject: () => string | undefined
   /** Returns a verified server certificate from `zab init`, or undefined for any other certificate. */
   readonly serverCertificate: () => ServerCertificate | undefined
-  /** Returns whether a verified certificate names any host. The client certificates of `zab init` name none. */
-  readonly hasHost: () => boolean
   /** Returns whether a verified certificate names the host. */
   readonly isValidForHost: (host: string) => boolean
 }
@@ -42,16 +40,14 @@ export interface Transports {
   readonly secureClients: Transport
   /** The transport for the admin server. */
   readonly admin: Pick<Transport, 'accept'>
-  /** Returns whether this server's present quorum certificate is a server certificate from `zab init`. */
-  readonly hasGeneratedCertificate: () => boolean
   /** Returns the expiry times of all certificates in use, without duplicates. */
   readonly expiries: () => readonly Expiry[]
   readonly stop: () => void
 }
 
 /** Returns the transports of a server without TLS. */
-export const plaintextTransports = (dial: Dial, admitsOnlyMembers = false): Transports => {
+export const plaintextTransports = (dial: Dial): Transports => {
   const plain = plaintextOver(dial)
   const ports = { servers: plain, clients: plain, secureClients: plain, admin: plain }
-  return { ...ports, hasGeneratedCertificate: () => admitsOnlyMembers, expiries: () => [], stop: () => undefined }
+  return { ...ports, expiries: () => [], stop: () => undefined }
 }

@@ -2,9 +2,9 @@
  * Admission control for the quorum and election ports (EDGE-1, RECFG-10).
  *
  * A configuration must list a member, and its certificate must name its host. The source address does not matter,
- * because proxies and virtual addresses change it. Non-members are admitted only if reconfiguration is enabled, and
- * this server's certificate is not from `zab init`. They have separate connection limits, so they cannot displace members.
- * A non-member receives all data, so a client's certificate must not admit it.
+ * because proxies and virtual addresses change it. A non-member would receive all data, so it is admitted only if
+ * reconfiguration is enabled, and the servers use no TLS. Non-members have separate connection limits, so they cannot
+ * displace members.
  */
 import type { ServerId } from '../core/configuration.js'
 import type { Limits } from '../configuration/limits.js'
@@ -22,9 +22,9 @@ export type { Admission }
 export interface AdmissionOptions {
   /** Returns a member's addresses, or an empty list for a non-member. */
   readonly addressesOf: AddressesOf
-  /** Whether non-members may connect. True if reconfiguration is enabled (RECFG-10). */
+  /** Whether non-members may connect, unless an `Exclusion` refuses them. True if reconfiguration is enabled (RECFG-10). */
   readonly allowsNonMembers: boolean
-  /** Whether a certificate must name the member's host, or some host in the case of a non-member. */
+  /** Whether a certificate must name the member's host. */
   readonly verifiesHost: boolean
 }
 
@@ -36,7 +36,7 @@ export interface AdmissionOptions {
  */
 export type AdmissionCheck = (
   server: ServerId | undefined,
-  tls: Pick<TlsPeer, 'hasCertificate' | 'hasHost' | 'isValidForHost'> | undefined,
+  tls: Pick<TlsPeer, 'hasCertificate' | 'isValidForHost'> | undefined,
 ) => Admission
 
 /** The transport has already refused a peer without a certificate, unless `portUnification` or `clientAuth` allows it. */
@@ -45,10 +45,8 @@ export const makeAdmissionCheck =
   (server, tls) => {
     const hosts = server === undefined ? [] : addressesOf(server).map(({ host }) => host)
     const isMember = hosts.length > 0
-    if (verifiesHost && tls?.hasCertificate() === true) {
-      if (isMember && !hosts.some(tls.isValidForHost)) return wrongCertificate(server, hosts)
-      if (!tls.hasHost()) return NO_SERVER_CERTIFICATE
-    }
+    if (isMember && verifiesHost && tls?.hasCertificate() === true && !hosts.some(tls.isValidForHost))
+      return wrongCertificate(server, hosts)
     return admissionOf(server, isMember, allowsNonMembers)
   }
 
@@ -59,12 +57,7 @@ const wrongCertificate = (server: ServerId | undefined, hosts: readonly string[]
     'If it is that server, reissue its certificate with that host in subjectAltName',
 })
 
-const NO_SERVER_CERTIFICATE: Admission = {
-  kind: 'Refused',
-  reason: 'the peer is not a member, and has no certificate with a host in its subjectAltName',
-}
-
-/** Keeps all non-members away from a server whose certificate comes from `zab init`. Other servers exclude no peer. */
+/** Keeps all non-members away from a server that uses TLS between servers. Other servers exclude no peer. */
 export interface Exclusion {
   /** Returns why a peer with this id may not connect, if it may not. A legacy learner sends no id. */
   readonly refusalOf: (server: ServerId | undefined) => Reason | undefined

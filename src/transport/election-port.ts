@@ -247,7 +247,8 @@ export class ElectionPort {
     // One silent link is normal when two servers start at the same time.
     const hint =
       `again before its first message. The peer probably refuses server ${this.options.self}, or its certificate. Remedy: ` +
-      "read the peer's log. If you have removed this server, stop it for good"
+      "read the peer's log. With TLS, first add a new server as an observer, as in docs/hand-written.md#add-a-server. " +
+      'If you have removed this server, stop it for good'
     connection.explain = (reason) =>
       isLoss(reason) && peer.wasSilent && !link.hasReceived
         ? { ...reason, detail: [reason.detail ?? [], hint].flat().join(', ') }

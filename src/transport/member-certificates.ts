@@ -1,15 +1,15 @@
 /**
- * Limits the certificates of `zab init` to members, with two rules (EDGE-1).
+ * Limits the use of a trusted certificate to members, with two rules (EDGE-1).
  *
- * - A peer's certificate connects only while its server is a member. This check wraps the transports, so it covers every
- *   port and both directions, whichever id the peer claims.
- * - If this server's own certificate is from `zab init`, the id of a peer must be a member's, whichever certificate the
- *   peer has. The quorum and election ports ask for this check.
+ * - With TLS between the servers, the id of a peer must be a member's, because the same authority may also issue the
+ *   certificates of applications. The quorum and election ports ask for this check.
+ * - A certificate from `zab init` connects only while its server is a member. This check wraps the transports, so it
+ *   covers every port and both directions, whichever id the peer claims.
  */
-import type { StartConfiguration } from '../configuration/start-configuration.js'
-import type { ServerId } from '../core/configuration.js'
+import type { Configuration, ServerId } from '../core/configuration.js'
+import type { Zxid } from '../core/zxid.js'
 import type { MembershipView, ServerCertificate } from '../server/peers/admission.js'
-import { isCurrentMember, isMemberCertificate } from '../server/peers/admission.js'
+import { isAdmittedLearner, isCurrentMember, isMemberCertificate } from '../server/peers/admission.js'
 import type { Reason } from '../server/reason.js'
 import type { Socket } from '../host/socket.js'
 import type { Transport, Transports } from '../host/transport.js'
@@ -23,14 +23,27 @@ interface Check {
   readonly close: () => void
 }
 
-export class MemberCertificates implements Exclusion {
+export interface MemberRules {
+  /** The members in zoo.cfg. */
+  readonly listed: Configuration
+  /** Whether the first rule applies. */
+  readonly admitsOnlyMembers: boolean
+}
+
+export class MemberCertificates {
   /** The checks of the open connections, each with whether it has failed at the last poll. */
   private readonly checks = new Map<Check, boolean>()
   private hasServed = false
+  private startVersion: Zxid | undefined
+
+  /** The rule for the election port. Hints count there, so that a server finds a leader that it does not know yet. */
+  readonly election = this.exclusionOf(isCurrentMember)
+  /** The rule for the quorum port. Its open connections include the one to such a leader. */
+  readonly quorum: Exclusion = { ...this.election, refusalOf: this.exclusionOf(isAdmittedLearner).refusalOf }
 
   constructor(
     private readonly unchecked: Transports,
-    private readonly configuration: Pick<StartConfiguration, 'ensemble'>,
+    private readonly rules: MemberRules,
     private readonly server: () => Pick<MembershipView, 'peer'>,
     private readonly log: Pick<EndingLog, 'ended'>,
   ) {}
@@ -51,18 +64,9 @@ export class MemberCertificates implements Exclusion {
     }
   }
 
-  readonly refusalOf: Exclusion['refusalOf'] = (server) =>
-    this.isExcluded(server) ? nonMemberReason(server) : undefined
-
-  readonly watch: Exclusion['watch'] = (connection, server) =>
-    this.add(connection.socket, {
-      isValid: () => !this.isExcluded(server),
-      close: () => connection.close(nonMemberReason(server)),
-    })
-
   /**
    * Closes the connections that break a rule at two polls in a row. The delay lets a removed server receive the commit
-   * of its removal, and respond to the client that requested it.
+   * of its removal, and respond to the client that requested it. The first poll must precede every connection.
    */
   poll(): void {
     this.observe()
@@ -75,9 +79,17 @@ export class MemberCertificates implements Exclusion {
     }
   }
 
-  private isExcluded(server: ServerId | undefined): boolean {
-    if (!this.unchecked.hasGeneratedCertificate()) return false
-    return server === undefined || !isCurrentMember(server, this.observe())
+  private exclusionOf(isMember: (server: ServerId, view: MembershipView) => boolean): Exclusion {
+    const isAdmitted = (server: ServerId | undefined): boolean =>
+      !this.rules.admitsOnlyMembers || (server !== undefined && isMember(server, this.observe()))
+    return {
+      refusalOf: (server) => (isAdmitted(server) ? undefined : nonMemberReason(server)),
+      watch: (connection, server) =>
+        this.add(connection.socket, {
+          isValid: () => isAdmitted(server),
+          close: () => connection.close(nonMemberReason(server)),
+        }),
+    }
   }
 
   private add(socket: Socket, check: Check): void {
@@ -106,7 +118,10 @@ export class MemberCertificates implements Exclusion {
   private observe(): MembershipView {
     const { peer } = this.server()
     this.hasServed ||= peer.service.kind !== 'NotServing'
-    return { peer, listed: this.configuration.ensemble, hasServed: this.hasServed }
+    const { version } = peer.configuration.lastSeen
+    // A server is stopped until its first step has loaded the history.
+    if (peer.role.kind !== 'Stopped') this.startVersion ??= version
+    return { peer, listed: this.rules.listed, hasServed: this.hasServed, startVersion: this.startVersion ?? version }
   }
 
   private refuse(socket: Socket, { id }: ServerCertificate): void {
@@ -119,6 +134,7 @@ export class MemberCertificates implements Exclusion {
 const nonMemberReason = (server: ServerId | undefined): Reason => ({
   code: 'peer_refused',
   detail:
-    `${server === undefined ? 'a peer without an id' : `server ${server}`} is not a member. ` +
-    'A server with a certificate from zab init admits only members',
+    `${server === undefined ? 'a peer without an id' : `server ${server}`} is not a member, and with TLS only ` +
+    'members may connect. Remedy: if it is new, first add it as an observer, with "zab member add" or as in ' +
+    'docs/hand-written.md#add-a-server. If you have removed it, stop it',
 })

@@ -100,6 +100,16 @@ describe('the warning about other lines', () => {
     expect(warningOf(text)).toContain(`"reconfig -v 100000002 ${change}"`)
   })
 
+  it.each([
+    [lines(1, 2, 3), line(4, 'observer')],
+    [lines(1, 2, 3) + line(4, 'observer'), line(4)],
+    [lines(1), line(4)],
+  ])('with TLS and the members %j, names a request that adds %j', (members, added) => {
+    const listed = members.replace(line(4, 'observer'), '') + line(4)
+    const warning = describeDifference({ ...settingsOf(listed), serversSpeakTls: true }, committed(members))
+    expect(warning).toContain(`-add '${added.trim()}'`)
+  })
+
   it.each(['group.1=1:2:3', `# removed: server.4=old:1:2\n${line(4)}`])('names no request for %j', (more) => {
     expect(warningOf(lines(1, 2, 3) + more)).not.toMatch('"reconfig')
   })

@@ -1,4 +1,4 @@
-/** Servers with the certificates of `zab init` admit only members as peers, also with reconfiguration (EDGE-1). */
+/** Servers with TLS between them admit only members as peers, also with reconfiguration (EDGE-1). */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -73,9 +73,10 @@ const makeFolders = async () => {
 
 it('admits a hand-made certificate from the same authority only while its id is a member', async () => {
   const { install, issueByHand, lineOf, reconfig } = await makeFolders()
+  // Server 1 keeps its certificate from `zab init`.
+  for (const id of [2, 3, 4]) await issueByHand(id)
   const founders = FOUNDERS.map((id) => install(id, FOUNDERS))
   for (const founder of founders) await founder.waitForOutput(SERVES)
-  await issueByHand(4)
   const stranger = install(4, FOUNDERS, [4])
   for (const founder of founders) await founder.waitForOutput(/server 4 .*peer_refused|peer_refused.*server 4 /)
   expect((await stranger.interrupt()).output).not.toMatch(SERVES)
@@ -89,13 +90,6 @@ it('admits a hand-made certificate from the same authority only while its id is 
   await reconfig({ leaving: [4] })
   await member.waitForOutput(/\[election\.follows\][^]*\[election\.begins\][^]*\[quorum\.(?:awaited|missing)\]/)
   expect((await member.interrupt()).output.match(/\[election\.follows\]/g)).toHaveLength(1)
-})
-
-it('admits a non-member if the servers have hand-made certificates', { tags: 'full' }, async () => {
-  const { install, issueByHand } = await makeFolders()
-  for (const id of [...FOUNDERS, 4]) await issueByHand(id)
-  for (const founder of FOUNDERS.map((id) => install(id, FOUNDERS))) await founder.waitForOutput(SERVES)
-  await install(4, [...FOUNDERS, 4]).waitForOutput(eventLine('election.follows'))
 })
 
 it('admits a joiner, a member that has missed changes, and a reinstalled voter', { tags: 'full' }, async () => {

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { makeAdmissionCheck } from '../../src/transport/admission.js'
-import { hasHost, isValidForHost } from '../../src/transport/node/tls/names.js'
+import { isValidForHost } from '../../src/transport/node/tls/names.js'
 import { Authority } from '../support/certificates.js'
 import { sharedDirectory } from '../support/ensemble.js'
 
@@ -14,7 +14,6 @@ const certificateFor = (names: string) => {
   const certificate = new X509Certificate(readFileSync(authority.issue({ subject: '/CN=one', names })))
   return {
     hasCertificate: () => true,
-    hasHost: () => hasHost(certificate),
     isValidForHost: (host: string) => isValidForHost(certificate, host),
   }
 }
@@ -44,15 +43,9 @@ it('admits a member with any certificate if verification is off', () => {
 })
 
 it('admits a member that the transport has accepted without a certificate', () => {
-  const anonymous = { hasCertificate: () => false, hasHost: () => false, isValidForHost: () => false }
+  const anonymous = { hasCertificate: () => false, isValidForHost: () => false }
   expect(check(1, anonymous).kind).toBe('Member')
   expect(check(1, undefined).kind).toBe('Member')
-})
-
-it.each([UNLISTED_ID, undefined])('admits a non-member only with a certificate for some host (id %s)', (id) => {
-  expect(check(id, certificateFor('DNS:nine')).kind).toBe('NonMember')
-  expect(check(id, certificateFor('IP:10.0.0.9')).kind).toBe('NonMember')
-  expect(check(id, certificateFor('')).kind).toBe('Refused')
 })
 
 it.each([UNLISTED_ID, undefined])('admits a non-member only if non-members are allowed (id %s)', (id) => {

@@ -634,7 +634,7 @@ it('limits the open connections of each address, in either notation', async () =
 
 it('passes on the subject of a TLS client, and shows the connection as secure', async () => {
   const { connect, events, port } = await startWithFakes()
-  const peer = { hasCertificate: vi.fn(), serverCertificate: vi.fn(), hasHost: vi.fn(), isValidForHost: vi.fn() }
+  const peer = { hasCertificate: vi.fn(), serverCertificate: vi.fn(), isValidForHost: vi.fn() }
   await connect(undefined, { ...plaintext, tlsPeerOf: () => ({ ...peer, subject: () => 'CN=bob' }) }).receive(hello)
   connect()
   expect(await events.next()).toMatchObject({ kind: 'ClientOpened', subject: 'CN=bob' })

@@ -1,4 +1,4 @@
-/** A server certificate from `zab init` connects only while that server is a member. */
+/** With TLS, a peer's id and a certificate from `zab init` connect only while that server is a member (EDGE-1). */
 import { PassThrough } from 'node:stream'
 import { expect, it } from 'vitest'
 import { ensembleOf } from '../../src/operator/folders/server-specs.js'
@@ -16,6 +16,7 @@ type State = Pick<MembershipView, 'peer'>
 
 const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = committed): State => ({
   peer: {
+    self: 1,
     role: looking([]),
     service: isServing ? { kind: 'Leader', epoch: 1 } : { kind: 'NotServing' },
     configuration: { committed: membersOf(committed), lastSeen: membersOf(lastSeen) },
@@ -23,7 +24,7 @@ const stateOf = (isServing: boolean, committed: readonly number[], lastSeen = co
 })
 
 /** Starts a server whose zoo.cfg lists servers 1 to 3. Every connection has a certificate for `id` and `host`. */
-const start = (state: State, id?: number, host = `host${id}`, isGenerated = true) => {
+const start = (state: State, id?: number, host = `host${id}`, admitsOnlyMembers = true) => {
   const makeSocket = () => Object.assign(new PassThrough(), { bytesRead: 0, bytesWritten: 0 })
   const plain = plaintextTransports((_, ready) => makeSocket().once('connect', () => ready?.()))
   const isValidForHost = (name: string) => name === host
@@ -31,17 +32,12 @@ const start = (state: State, id?: number, host = `host${id}`, isGenerated = true
     serverCertificate: () => (id === undefined ? undefined : { id, isValidForHost }),
     subject: () => '',
     hasCertificate: () => true,
-    hasHost: () => true,
     isValidForHost,
   }
-  const transports = {
-    ...plain,
-    hasGeneratedCertificate: () => isGenerated,
-    servers: { ...plain.servers, tlsPeerOf: () => peer },
-  }
-  const configuration = { ensemble: membersOf([1, 2, 3]) }
+  const transports = { ...plain, servers: { ...plain.servers, tlsPeerOf: () => peer } }
+  const rules = { listed: membersOf([1, 2, 3]), admitsOnlyMembers }
   const log = recordingLog()
-  const guard = new MemberCertificates(transports, configuration, () => state, log)
+  const guard = new MemberCertificates(transports, rules, () => state, log)
   /** Dials once, and accepts a connection on every transport. Returns the admitted sockets. */
   const connect = () => {
     const { admin, clients, secureClients, servers } = guard.transports()
@@ -59,10 +55,10 @@ const start = (state: State, id?: number, host = `host${id}`, isGenerated = true
   /** Opens a connection with a peer that claims an id. Returns the reasons for which it is closed. */
   const watch = (server: number): readonly string[] => {
     const codes: string[] = []
-    guard.watch({ socket: makeSocket(), close: ({ code }) => void codes.push(code) }, server)
+    guard.quorum.watch({ socket: makeSocket(), close: ({ code }) => void codes.push(code) }, server)
     return codes
   }
-  return { codes: log.codes, connect, poll, refusalOf: guard.refusalOf, watch }
+  return { codes: log.codes, connect, guard, poll, watch }
 }
 
 const electing = stateOf(false, [1, 2])
@@ -78,7 +74,7 @@ it.each([
   ['a proposed member', 5, start(stateOf(true, [1, 2], [1, 2, 4]), 4)],
   ['a server for which a voter has vouched', 5, start(hinted, 4)],
   ['a listed server, before this server has joined', 5, start(stateOf(false, [1, 2]), 3)],
-  ['a listed server, at a sole voter', 0, start(stateOf(true, [1]), 2)],
+  ['a listed server, at a sole voter', 5, start(stateOf(true, [1]), 2)],
   ['a removed server that is still listed', 0, start(stateOf(true, [1, 2]), 3)],
   ["a removed server on a member's host", 0, start(stateOf(false, [1, 2]), 4, 'host2')],
   ['a removed server whose id another host has', 0, start(stateOf(true, [1, 2]), 2, 'old')],
@@ -90,7 +86,7 @@ it('closes the connections of a removed server at the second poll, and refuses i
   const { connect, poll } = start(stateOf(true, [1, 2, 3]), 3)
   const sockets = connect()
   poll()
-  poll(stateOf(false, [1]))
+  poll(stateOf(false, [1, 2]))
   expect(sockets.filter(({ destroyed }) => destroyed)).toHaveLength(0)
   expect(connect()).toEqual([])
   poll()
@@ -105,30 +101,38 @@ it('logs each connection that it closes, and forgets those that have closed by t
 })
 
 it.each([
-  ['a member', undefined, stateOf(true, [1, 2]), 2],
-  ['a proposed member', undefined, stateOf(true, [1, 2], [1, 2, 4]), 4],
-  ['a server for which a voter has vouched', undefined, hinted, 4],
-  ['a listed server, before this server has joined', undefined, electing, 3],
-  ['an unlisted server', 'peer_refused', electing, 4],
-  ['a removed server that is still listed', 'peer_refused', stateOf(true, [1, 2]), 3],
-  ['no server', 'peer_refused', electing, undefined],
-])('responds to the id of %s with %s, unless its own certificate is hand-made', (_, code, state, server) => {
-  expect(start(state).refusalOf(server)?.code).toBe(code)
-  expect(start(state, undefined, '', false).refusalOf(server)).toBeUndefined()
+  ['a member', ['election', 'quorum'], stateOf(true, [1, 2]), 2],
+  ['a proposed member', ['election', 'quorum'], stateOf(true, [1, 2], [1, 2, 4]), 4],
+  ['a server for which a voter has vouched', ['election'], hinted, 4],
+  ['a listed server, before this server has joined', ['election'], electing, 3],
+  ['an unlisted server', [], electing, 4],
+  ['a removed server that is still listed', [], stateOf(true, [1, 2]), 3],
+  ['no server', [], electing, undefined],
+])('admits the id of %s on the ports %j, and on both without TLS', (_, ports, state, server) => {
+  const admitting = (hasTls: boolean) => {
+    const { guard } = start(state, undefined, '', hasTls)
+    return (['election', 'quorum'] as const).filter((port) => guard[port].refusalOf(server) === undefined)
+  }
+  expect([admitting(true), admitting(false)]).toEqual([ports, ['election', 'quorum']])
+})
+
+it('keeps the connection to a leader that only a hint names', () => {
+  const { poll, watch } = start(hinted)
+  const codes = watch(4)
+  poll()
+  poll()
+  expect(codes).toEqual([])
 })
 
 it.each([
   [true, ['peer_refused']],
   [false, []],
-])(
-  'closes the connection with a removed id at the second poll (own certificate generated: %s)',
-  (isGenerated, codes) => {
-    const { poll, watch } = start(stateOf(true, [1, 2, 3]), undefined, '', isGenerated)
-    const [kept, removed] = [watch(2), watch(3)]
-    poll(stateOf(true, [1, 2]))
-    expect(removed).toEqual([])
-    poll()
-    poll()
-    expect([kept, removed]).toEqual([[], codes])
-  },
-)
+])('closes the connection with a removed id at the second poll (TLS: %s)', (hasTls, codes) => {
+  const { poll, watch } = start(stateOf(true, [1, 2, 3]), undefined, '', hasTls)
+  const [kept, removed] = [watch(2), watch(3)]
+  poll(stateOf(true, [1, 2]))
+  expect(removed).toEqual([])
+  poll()
+  poll()
+  expect([kept, removed]).toEqual([[], codes])
+})

@@ -1,12 +1,13 @@
 /**
  * Admits peers to the quorum and election ports based on membership. EDGE-1, RECFG-10.
  *
- * Peer ids are not authenticated. A server is a non-member if it is not listed in any configuration. A non-member is
- * admitted only if reconfiguration is enabled, and never by a server with a certificate from `zab init`. The network
- * layer checks the host in a certificate.
+ * A server is a non-member if it is not listed in any configuration. A non-member is admitted only if reconfiguration is
+ * enabled, and never with TLS between the servers, except as the joiner of a sole voter. The network layer checks the
+ * host in a certificate.
  */
 import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { Peer } from '../../core/peer.js'
+import { votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
 import { allAddressesOf } from '../../service/configuration/server-line.js'
 
@@ -67,9 +68,11 @@ export interface ServerCertificate {
 
 /** What a server knows about the members. */
 export interface MembershipView {
-  readonly peer: Pick<Peer<unknown>, 'configuration' | 'role' | 'service'>
+  readonly peer: Pick<Peer<unknown>, 'configuration' | 'role' | 'self' | 'service'>
   /** The members in zoo.cfg. */
   readonly listed: Configuration
+  /** The version of the latest configuration in the history with which the server has started. */
+  readonly startVersion: Zxids.Zxid
   /** Whether the server has served since its start. */
   readonly hasServed: boolean
 }
@@ -83,15 +86,34 @@ export const isCurrentMember = (server: ServerId, view: MembershipView): boolean
   memberHostsOf(server, view).length > 0
 
 /**
+ * Returns whether a server may receive this server's data. A leader has the latest history, so neither a hint nor an
+ * outdated line in zoo.cfg can name a learner that it needs. EDGE-1.
+ */
+export const isAdmittedLearner = (server: ServerId, view: MembershipView): boolean => {
+  const { committed, lastSeen } = view.peer.configuration
+  const configurations = [committed, lastSeen, ...(isAwaitingJoiner(view) ? [view.listed] : [])]
+  return configurations.some(({ members }) => members.some(({ id }) => id === server))
+}
+
+/**
+ * Returns whether the servers in zoo.cfg may join before a request adds them. A sole voter has no other way to grow,
+ * because it cannot promote an observer (RECFG-2). After a change, the lines from its start may name a removed server.
+ */
+const isAwaitingJoiner = ({ peer: { configuration, self }, startVersion }: MembershipView): boolean =>
+  Zxids.equals(configuration.lastSeen.version, startVersion) &&
+  votersOf(configuration.lastSeen.quorums).every((id) => id === self)
+
+/**
  * Returns the hosts of a member, or none for any other id. A line in zoo.cfg may be that of a removed server, so it
  * suffices only until this server first serves. Before that, it may name a member that was added during a downtime.
  */
-const memberHostsOf = (server: ServerId, { peer, listed, hasServed }: MembershipView): readonly string[] => {
+const memberHostsOf = (server: ServerId, view: MembershipView): readonly string[] => {
   const hostsIn = ({ members }: Configuration): readonly string[] =>
     members
       .filter(({ id }) => id === server)
       .flatMap(allAddressesOf)
       .map(({ host }) => host)
-  const replicated = configurationsOf(peer).flatMap(hostsIn)
-  return replicated.length === 0 && hasServed ? [] : [...hostsIn(listed), ...replicated]
+  const replicated = configurationsOf(view.peer).flatMap(hostsIn)
+  const isLineValid = replicated.length > 0 || !view.hasServed || isAwaitingJoiner(view)
+  return isLineValid ? [...hostsIn(view.listed), ...replicated] : []
 }

@@ -171,7 +171,7 @@ const voterRefusalOf = (
   if (leader.left === 'VoterMissing') return { error: errorCode.NEWCONFIGNOQUORUM, reason: describeMissingVoters(peer) }
   const reason =
     leader.left === 'NotSynchronized'
-      ? 'the new voter is not synchronized. Remedy: start it, and wait until it serves. With the certificates of zab init, use "zab member add", which first adds it as an observer'
+      ? 'the new voter is not synchronized. Remedy: first add it as an observer, start it, and wait until it serves, as "zab member add" does. See docs/hand-written.md#add-a-server'
       : 'too few of the new voters follow this leader, and observers do not count. Remedy: see docs/hand-written.md#if-a-request-fails'
   return { error: errorCode.NEWCONFIGNOQUORUM, reason }
 }

@@ -6,6 +6,7 @@ import { zxid } from '../../../src/core/zxid.js'
 import {
   admissionOf,
   configurationsOf,
+  isAdmittedLearner,
   isCurrentMember,
   isKnownMember,
   isMemberCertificate,
@@ -58,8 +59,9 @@ it.each([
 })
 
 const viewWith = (listed: Configuration, hasServed: boolean): MembershipView => ({
-  peer: { configuration, role: electing, service: NOT_SERVING },
+  peer: { configuration, role: electing, self: 1, service: NOT_SERVING },
   listed,
+  startVersion: lastSeen.version,
   hasServed,
 })
 
@@ -68,6 +70,23 @@ it('takes a server that only zoo.cfg lists for a current member until it first s
   expect(ids.filter((id) => isKnownMember({ configuration }, listed, id))).toEqual([2, 3, 4])
   expect(ids.filter((id) => isCurrentMember(id, viewWith(listed, false)))).toEqual([2, 3, 4, 5])
   expect(ids.filter((id) => isCurrentMember(id, viewWith(listed, true)))).toEqual([2, 3, 5])
+})
+
+it('gives data only to the servers in its history, even before it first serves', () => {
+  const view = viewWith(listing(4, 'listed', 0), false)
+  expect([2, 3, 4, 5, 9].filter((id) => isAdmittedLearner(id, view))).toEqual([2, 3])
+})
+
+it.each([
+  ['the sole voter', 1, zxid(1, 1), [4]],
+  ['a sole voter whose members have changed since its start', 1, zxid(1, 0), []],
+  ["the sole voter's observer", 2, zxid(1, 1), []],
+])('as %s, admits these joiners from zoo.cfg', (_, self, startVersion, expected) => {
+  const sole = { ...staticConfiguration([1], [2]), version: zxid(1, 1) }
+  const peer = { configuration: { committed: sole, lastSeen: sole }, role: joining, self, service: SERVING }
+  const view = { peer, listed: listing(4, 'listed', 0), startVersion, hasServed: true }
+  for (const isAdmitted of [isCurrentMember, isAdmittedLearner])
+    expect([4, 9].filter((id) => isAdmitted(id, view))).toEqual(expected)
 })
 
 it("accepts a certificate for a host of the same member, and for no other member's", () => {

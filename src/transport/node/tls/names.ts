@@ -43,7 +43,6 @@ export const tlsPeerOf = (socket: Socket): TlsPeer | undefined => {
     subject: () => provenSubject(socket),
     serverCertificate: () => serverCertificateOf(provenCertificate(socket)),
     hasCertificate: () => provenCertificate(socket) !== undefined,
-    hasHost: () => hasHost(provenCertificate(socket)),
     isValidForHost: (host) => {
       const certificate = provenCertificate(socket)
       return certificate !== undefined && isValidForHost(certificate, host)

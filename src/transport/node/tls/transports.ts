@@ -1,12 +1,11 @@
 /** Selects plaintext, TLS or both for each port, as configured in zoo.cfg. */
-import { X509Certificate } from 'node:crypto'
 import type { SecureContextOptions } from 'node:tls'
 import type { StartConfiguration, TlsWithKeys } from '../../../configuration/start-configuration.js'
 import type { Expiry } from '../../../admin/view.js'
 import { plaintext } from '../network.js'
 import { expiriesOf, watchExpiry } from './expiry.js'
 import { watchKeyFiles } from './key-files.js'
-import { serverCertificateOf, tlsPeerOf } from './names.js'
+import { tlsPeerOf } from './names.js'
 import type { SecureTransport } from './secure-transport.js'
 import { makeSecureTransport } from './secure-transport.js'
 import type { Transports } from '../../../host/transport.js'
@@ -39,7 +38,6 @@ export const openTransports = (configured: Configured, log: EndingLog): Transpor
     clients: { ...plaintext, ...(clientsMaySpeakTls && { accept: clients.acceptEither, tlsPeerOf }) },
     secureClients: clients,
     admin: { accept: adminServer?.maySpeakPlaintext === false ? admin.accept : admin.acceptEither },
-    hasGeneratedCertificate: servers.hasGeneratedCertificate,
     expiries,
     stop: () => {
       stopWarning()
@@ -59,7 +57,7 @@ const distinct = (expiries: readonly Expiry[]): readonly Expiry[] => {
   return [...new Map(latestFirst.map((each) => [`${each.store} ${each.serial} ${each.subject}`, each])).values()]
 }
 
-type OpenTransport = Omit<SecureTransport, 'renew'> & Pick<Transports, 'expiries' | 'hasGeneratedCertificate'>
+type OpenTransport = Omit<SecureTransport, 'renew'> & Pick<Transports, 'expiries'>
 
 /** Creates a TLS transport, or a plaintext transport if TLS is not configured. */
 const openSecure = (tls: TlsWithKeys | undefined, evictsOldest: boolean, log: EndingLog): OpenTransport => {
@@ -67,23 +65,19 @@ const openSecure = (tls: TlsWithKeys | undefined, evictsOldest: boolean, log: En
     return {
       ...plaintext,
       acceptEither: plaintext.accept,
-      hasGeneratedCertificate: () => false,
       expiries: () => [],
       stop: () => undefined,
     }
   const { credentials, fingerprint } = tls.keys
   const transport = makeSecureTransport({ settings: tls, credentials, log, evictsOldest })
   let expiries = expiriesOf(tls.prefix, credentials)
-  let isGenerated = isGeneratedIdentity(credentials)
   const renew = (renewed: SecureContextOptions): void => {
     expiries = expiriesOf(tls.prefix, renewed)
-    isGenerated = isGeneratedIdentity(renewed)
     transport.renew(renewed)
   }
   const stopWatching = tls.isReloaded ? watchKeyFiles(tls, fingerprint, renew, log) : () => undefined
   return {
     ...transport,
-    hasGeneratedCertificate: () => isGenerated,
     expiries: () => expiries,
     stop: () => {
       stopWatching()
@@ -91,7 +85,3 @@ const openSecure = (tls: TlsWithKeys | undefined, evictsOldest: boolean, log: En
     },
   }
 }
-
-/** Returns whether the first certificate of the chain, which is this server's own, comes from `zab init`. */
-const isGeneratedIdentity = ({ cert }: SecureContextOptions): boolean =>
-  typeof cert === 'string' && serverCertificateOf(new X509Certificate(cert)) !== undefined

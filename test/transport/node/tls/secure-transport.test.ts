@@ -163,11 +163,7 @@ describe('TLS', () => {
       const client = await endWith(clientAuth === 'want' ? { keyStore: undefined } : {})
       void readFrom(client.transport, port)
       const peer = transport.tlsPeerOf?.(await accepted.next())
-      expect([peer?.hasCertificate(), peer?.hasHost(), peer?.isValidForHost('localhost')]).toEqual([
-        false,
-        false,
-        false,
-      ])
+      expect([peer?.hasCertificate(), peer?.isValidForHost('localhost')]).toEqual([false, false])
       expect([peer?.subject(), peer?.serverCertificate()]).toEqual([undefined, undefined])
     },
   )

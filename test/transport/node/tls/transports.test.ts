@@ -74,7 +74,7 @@ it('dials with TLS only if that is configured, and identifies the peer on a unif
   }
   expect(await peerOf(false)).toBeUndefined()
   const peer = await peerOf(true)
-  expect([peer?.subject(), peer?.hasCertificate(), peer?.hasHost()]).toEqual(['CN=server-3', true, true])
+  expect([peer?.subject(), peer?.hasCertificate()]).toEqual(['CN=server-3', true])
   expect(peer?.serverCertificate()?.id).toBe(3)
   for (const each of [peer, peer?.serverCertificate()])
     expect(['localhost', 'other', 'nul\0'].map((host) => each?.isValidForHost(host))).toEqual([true, false, false])
@@ -131,12 +131,10 @@ it('reports the renewed certificate after a reload', async () => {
   // A copy could have the same size and, within one tick of the kernel's clock, the same modification time.
   renameSync(authority.issue({ subject: '/CN=renewed' }), keyStore)
   const renewals = new Mailbox<string>()
-  const { expiries, hasGeneratedCertificate } = start(
+  const { expiries } = start(
     { quorumTls },
     recordingLog((_, event) => renewals.put(event)),
   )
-  expect([start({}).hasGeneratedCertificate(), hasGeneratedCertificate()]).toEqual([false, true])
   expect(await renewals.next()).toBe('tls.renewed')
-  expect(hasGeneratedCertificate()).toBe(false)
   expect(expiries().map(({ subject }) => subject)).toContain('CN=renewed')
 })
