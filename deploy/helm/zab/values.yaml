@@ -44,7 +44,7 @@ resources:
 
 # Additional zoo.cfg settings, such as snapCount: 100000. See docs/configuration.md.
 configuration:
-  # These timeouts suit shared CPUs and network disks. Change them together, as in docs/operate.md#timeouts.
+  # These timeouts suit shared CPUs and network disks. For others, take a whole row of docs/operate.md#timeouts.
   tickTime: 1000
   initLimit: 60
   syncLimit: 5

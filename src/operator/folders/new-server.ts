@@ -51,7 +51,7 @@ export const checkNewServer = (
     : right(undefined)
 }
 
-/** Returns the values that must be equal on all servers. */
+/** Returns the values that are equal on all servers, except during a change. */
 const sharedValuesOf = (settings: Settings): Values =>
   new Map(
     Object.entries({
