@@ -13,10 +13,10 @@ runs that meet all assumptions. Servers receive only votes and messages that oth
 
 The file uses nothing from the proof. Start with the section "A new ensemble".
 
-Every value of the type `Run` carries a proof that the theorems cover its world. An action checks its preconditions when it
-runs, and otherwise leaves the world unchanged, so a scenario needs no proof. The kernel checks that, in `isReachable`.
-The `#guard` commands evaluate the scenarios with Lean's interpreter, and check what has happened in them. Only these
-commands say that the scenarios are not empty, so they are trusted.
+Every value of the type `Run` carries a proof that the theorems cover its world. An action checks its preconditions when
+it runs, and otherwise leaves the world unchanged, so a scenario needs no proof. The kernel checks that, in
+`isReachable`. The `#guard` commands evaluate the scenarios with Lean's interpreter, and check what has happened in
+them. Only these commands say that the scenarios are not empty, so they are trusted.
 
 `r` is a run, `n` a server, `h` a host, and `k` and `j` are connections.
 -/
