@@ -122,7 +122,8 @@ class Host {
     const { state, effects } = this.setup.step(config, before, { kind: 'Started', durable: disk })
     this.peer = state
     this.startsElection = true
-    this.violation ??= checkDeliveries(disk.base, before, state, effects) ?? checkState(state)
+    this.violation ??=
+      checkDeliveries(disk.base, before, state, effects) ?? (this.setup.checksState ? checkState(state) : undefined)
     for (const effect of effects) this.execute(effect, contextOfStep(before, state))
   }
 
@@ -140,7 +141,7 @@ class Host {
       (this.setup.hasElections ? checkElection(before, event, state) : undefined) ??
       checkDeliveries(Histories.committedZxid(before.history), before, state, effects) ??
       checkProposals(state, event, observations, effects) ??
-      checkState(state)
+      (this.setup.checksState ? checkState(state) : undefined)
 
     // Connecting is atomic. After a real election, the leader may be unreachable, so only `Dial` connects.
     const canConnect = !this.setup.hasElections || (event.kind === 'TimerFired' && event.timer === 'learner.reconnect')

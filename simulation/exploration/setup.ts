@@ -22,9 +22,11 @@ export interface Setup {
   readonly configOf: (server: ServerId) => CoreConfig
   /** True for the real election, and false for the election oracle. */
   readonly hasElections: boolean
+  /** Whether each step must preserve the invariants of the core's state. */
+  readonly checksState: boolean
 }
 
-export const setupOf = (bounds: Bounds, { rules, core = step }: Fault): Setup => {
+export const setupOf = (bounds: Bounds, { rules, core = step }: Fault, checksState: boolean): Setup => {
   const hasElections = bounds.elections !== undefined
   const observers = serversOf(bounds).filter((id) => id > bounds.servers)
   const shared: Omit<CoreConfig, 'self'> = {
@@ -34,7 +36,7 @@ export const setupOf = (bounds: Bounds, { rules, core = step }: Fault): Setup =>
     limits: { ...defaultLimits, committedWindow: bounds.window ?? defaultLimits.committedWindow },
     rules: hasElections ? rules : withOracle(rules),
   }
-  return { step: core, configOf: (self) => ({ ...shared, self }), hasElections }
+  return { step: core, configOf: (self) => ({ ...shared, self }), hasElections, checksState }
 }
 
 /** Replaces the guards of the election, so that one notification from `electionOf` ends it, and nothing else does. */

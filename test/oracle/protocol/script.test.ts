@@ -64,6 +64,15 @@ it('accepts a late COMMIT from a paused leader after a later epoch committed the
   expect(check([...acknowledged, ...meanwhile, ...late])).toMatchObject({ kind: 'Consistent' })
 })
 
+it('counts the logging of a proposal as synchronize, the name that saved reports have', () => {
+  const countsOf = (script: readonly SentMessage[]): ReadonlyMap<string, number> => {
+    const verdict = check(script)
+    return verdict.kind === 'Consistent' ? verdict.coverage.counts : expect.fail(verdict.kind)
+  }
+  const [before, after] = [countsOf(acknowledged.slice(0, -2)), countsOf(acknowledged)]
+  expect([before.get('synchronize'), after.get('synchronize'), after.has('logProposal')]).toEqual([0, 2, false])
+})
+
 it('rejects a COMMIT that no follower acknowledged', () => {
   const others = acknowledged.filter(([, , message]) => message.type !== 'ACK' || message.zxid !== write)
   expect(check([...others, [2, 1, { type: 'COMMIT', zxid: write }]])).toMatchObject({ kind: 'Violation' })

@@ -1,6 +1,6 @@
 /**
  * Checks that one process executes all effects in order (rule 2), and applies exactly what is delivered (rule 6).
- * It must also give its core the configuration of each state that it loads (rules 1 and 5).
+ * It must also give its core the configuration of each state that it loads (rules 1 and 5), and keep the core's state valid.
  */
 import type { Configuration } from '../../../../src/core/configuration.js'
 import type { DurableState, Effect } from '../../../../src/core/effect.js'
@@ -11,6 +11,7 @@ import type { ServerEffect } from '../../../../src/server/effect.js'
 import { configurationOf } from '../../../../src/service/configuration/data.js'
 import type { Database } from '../../../../src/service/database.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
+import { checkPeer } from '../../../checks/core-state.js'
 import { isSameValue } from '../../../world/equality.js'
 import { isCorePacket } from '../../../world/machines/node.js'
 import type { CoreStep, HostHooks, HostStep } from '../../ensemble/observe.js'
@@ -45,6 +46,8 @@ export class StepCheck implements HostHooks {
   }
 
   beforeEffects(step: HostStep): void {
+    if (step.after.peer !== step.before.peer)
+      checkPeer(step.after.peer, (clause, what) => this.context.ensemble.log.report(clause, what))
     const { last, context } = this
     if (last !== undefined && (step.before !== last.after || step.config !== last.config))
       context.report('HOST-2', 'takes a step from another state or configuration than that of its last step')
