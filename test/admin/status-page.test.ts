@@ -38,6 +38,11 @@ describe('the status page', () => {
     expect({ requests, transactions, latency }).toEqual({ requests: true, transactions: true, latency: false })
   })
 
+  it('shows why an election needs an operator', () => {
+    const state = { ...view.state, peer: { ...view.state.peer, role: { kind: 'Stopped' } } } as const
+    expect(show({ ...view, state, obstacle: () => 'obstacle' })).toContain('<li>synced: obstacle</li>')
+  })
+
   it('shows why a server is not ready', () => {
     const unready: AdminView = { ...view, metrics: { ...view.metrics, mode: 'not serving', epoch: undefined } }
     const { why } = readinessOf(unready)[0] ?? expect.unreachable()

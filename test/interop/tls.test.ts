@@ -1,8 +1,10 @@
 /** Tests quorum TLS and client TLS with real zab and Apache ZooKeeper servers. */
-import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, copyFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { connect, isError, permission, type Client } from '../../src/client/node/index.js'
+import { SUPERBLOCK } from '../../src/storage/names.js'
+import { decodeSuperblock } from '../../src/storage/superblock.js'
 import { Authority } from '../support/certificates.js'
 import type { Ensemble, Options } from '../support/ensemble.js'
 import { makeEnsemble, temporaryDirectory } from '../support/ensemble.js'
@@ -10,7 +12,7 @@ import { mentioning } from '../support/messages.js'
 import { freePorts } from '../support/ports.js'
 import { runKazoo } from '../support/kazoo.js'
 import type { Kind, ServerProcess } from '../support/server-process.js'
-import { expectToServe } from '../support/trees.js'
+import { expectEqualTrees, expectToServe } from '../support/trees.js'
 import { untilTrue } from '../support/wait.js'
 import { runZab } from '../support/zab-process.js'
 import { inFullRun } from '../support/campaign.js'
@@ -49,6 +51,28 @@ describe('an ensemble with quorum TLS', () => {
     await ensemble.server(3).kill()
     await ensemble.server(2).waitForMode('leader')
     await expectToServe(ensemble, 'leading')
+  })
+
+  it('keeps an old copy of a disk out of the election, and then updates it (ELEC-16)', async () => {
+    const ensemble = await makeSecureEnsemble(new Authority(temporaryDirectory()), {})
+    const [first, third, image] = [ensemble.server(1), ensemble.server(3), temporaryDirectory()]
+    const superblockOf = ({ dataDirectory }: ServerProcess) =>
+      decodeSuperblock(readFileSync(join(dataDirectory, SUPERBLOCK))) ?? expect.fail()
+    await ensemble.start()
+    await third.pause()
+    cpSync(third.dataDirectory, image, { recursive: true })
+    third.signal('SIGCONT')
+    await expectToServe(ensemble, 'later')
+    await untilTrue('server 1 has a floor', () => (superblockOf(first).floors?.get(3)?.counter ?? 0) > 0)
+    await ensemble.killAll()
+    rmSync(third.dataDirectory, { recursive: true })
+    cpSync(image, third.dataDirectory, { recursive: true })
+    for (const server of [first, third]) server.start()
+    await third.waitForLog(mentioning('[disk.outdated]'))
+    expect(await third.mode()).toBeUndefined()
+    ensemble.server(2).start()
+    await ensemble.waitUntilServing()
+    await expectEqualTrees(ensemble)
   })
 
   it('rejects a server with another host’s certificate until it reloads a matching one', async () => {
