@@ -3,7 +3,7 @@ import { appendFileSync, copyFileSync, cpSync, readFileSync, rmSync, writeFileSy
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { connect, isError, permission, type Client } from '../../src/client/node/index.js'
-import { SUPERBLOCK } from '../../src/storage/names.js'
+import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
 import { decodeSuperblock } from '../../src/storage/superblock.js'
 import { Authority } from '../support/certificates.js'
 import type { Ensemble, Options } from '../support/ensemble.js'
@@ -56,17 +56,17 @@ describe('an ensemble with quorum TLS', () => {
   it('keeps an old copy of a disk out of the election, and then updates it (ELEC-16)', async () => {
     const ensemble = await makeSecureEnsemble(new Authority(temporaryDirectory()), {})
     const [first, third, image] = [ensemble.server(1), ensemble.server(3), temporaryDirectory()]
-    const superblockOf = ({ dataDirectory }: ServerProcess) =>
-      decodeSuperblock(readFileSync(join(dataDirectory, SUPERBLOCK))) ?? expect.fail()
+    const filesOf = ({ dataDirectory }: ServerProcess): string => join(dataDirectory, VERSION_DIRECTORY)
+    const floorOfThird = () => decodeSuperblock(readFileSync(join(filesOf(first), SUPERBLOCK)))?.floors?.get(3)
     await ensemble.start()
     await third.pause()
-    cpSync(third.dataDirectory, image, { recursive: true })
+    cpSync(filesOf(third), image, { recursive: true })
     third.signal('SIGCONT')
     await expectToServe(ensemble, 'later')
-    await untilTrue('server 1 has a floor', () => (superblockOf(first).floors?.get(3)?.counter ?? 0) > 0)
+    await untilTrue('server 1 has a floor', () => (floorOfThird()?.counter ?? 0) > 0)
     await ensemble.killAll()
-    rmSync(third.dataDirectory, { recursive: true })
-    cpSync(image, third.dataDirectory, { recursive: true })
+    rmSync(filesOf(third), { recursive: true })
+    cpSync(image, filesOf(third), { recursive: true })
     for (const server of [first, third]) server.start()
     await third.waitForLog(mentioning('[disk.outdated]'))
     expect(await third.mode()).toBeUndefined()
