@@ -70,6 +70,10 @@ const adviceIn = (findings: readonly Finding[]): Advice | undefined => {
   return { servers, text: isLocal ? `on ${serversOf(servers)}, ${remedy}` : remedy }
 }
 
+/** A server that knows its problem has better advice than one about which nothing is known. */
+const followRemedy: AdviceRule = ({ findings }) =>
+  adviceIn(findings.filter(({ result }) => result === 'violated')) ?? adviceIn(findings)
+
 const connectPeers: AdviceRule = ({ leader, servers }) => {
   const [found] = servers.flatMap(({ configurations = [], id, report }) => {
     // A server without a vote waits for votes until a leader exists.
@@ -159,7 +163,7 @@ const STEPS = [
   ['confirm-addition', remedyOf('members')],
   ['start-servers', startServers],
   ['connect-peers', connectPeers],
-  ['follow-remedy', ({ findings }) => adviceIn(findings)],
+  ['follow-remedy', followRemedy],
   ['ask-again', askAgain],
 ] as const satisfies readonly (readonly [string, AdviceRule])[]
 

@@ -210,6 +210,12 @@ it.each<[string, Setup, action: string | undefined, servers: readonly number[] |
   ['two voters wait for the third', { 1: WAITING, 2: WAITING, errors: refusedAt(3) }, 'start-servers', [3]],
   ['all servers are down', { errors: refusedAt(1, 2, 3) }, 'start-servers', []],
   ['all servers wait', { 1: WAITING, 2: WAITING, 3: WAITING }, 'follow-remedy', [1, 2, 3]],
+  [
+    'a server waits, and another has no report',
+    { 1: { role: 'follower' }, 3: WAITING, apache: [2] },
+    'follow-remedy',
+    [3],
+  ],
   ['votes do not arrive', { 2: { ...WAITING, missingVotes: [1, 3] } }, 'connect-peers', [2]],
   ['a certificate has expired', { errors: { 2: 'certificate has expired' } }, 'renew-certificates', [2]],
   ['a certificate is foreign', { errors: { 2: 'certificate signature failure' } }, 'match-certificates', [2]],

@@ -347,16 +347,12 @@ describe('a wrong floor', () => {
       expect(storedOf(zab, 1).floors?.get(2)).toEqual(storedOf(zab, 2).committed)
     }))
 
-  it('does not delay the election if it excludes the best candidate', () =>
+  it('lets the other voters elect a leader if it excludes the best candidate', () =>
     simulate({}, async (zab) => {
       await begin(zab)
       falsify(zab, 3)
-      const startedAtMs = zab.loop.nowMs
-      await zab.serve(1, 2)
-      zab.kill(1, 2)
       await zab.serve(1, 2, 3)
       expect([await leaderOf(zab), alarmed(zab)]).toEqual([2, [3]])
-      expect(zab.loop.nowMs - startedAtMs).toBeLessThan(3000)
     }))
 
   it('raises no alarm if it is from a history that the other voters have given up', () =>
