@@ -210,12 +210,6 @@ it.each<[string, Setup, action: string | undefined, servers: readonly number[] |
   ['two voters wait for the third', { 1: WAITING, 2: WAITING, errors: refusedAt(3) }, 'start-servers', [3]],
   ['all servers are down', { errors: refusedAt(1, 2, 3) }, 'start-servers', []],
   ['all servers wait', { 1: WAITING, 2: WAITING, 3: WAITING }, 'follow-remedy', [1, 2, 3]],
-  [
-    'a server waits, and another has no report',
-    { 1: { role: 'follower' }, 3: WAITING, apache: [2] },
-    'follow-remedy',
-    [3],
-  ],
   ['votes do not arrive', { 2: { ...WAITING, missingVotes: [1, 3] } }, 'connect-peers', [2]],
   ['a certificate has expired', { errors: { 2: 'certificate has expired' } }, 'renew-certificates', [2]],
   ['a certificate is foreign', { errors: { 2: 'certificate signature failure' } }, 'match-certificates', [2]],
@@ -236,6 +230,13 @@ it.each([
   const unlisted = { ...WAITING, ...withMembers(version, 1, 2, 3, 4), missingVotes: [1, 2, 3] }
   const { nextStep } = await verdictFor({ 1: CURRENT, 2: CURRENT, 3: CURRENT, 4: unlisted }, 4)
   expect(nextStep).toMatchObject({ action, servers: [4] })
+})
+
+it('prefers the remedy of a waiting server to that for an address about which nothing is known', async () => {
+  const { send, readMembership } = accessTo({ 2: WAITING, 3: WAITING })
+  const access: Access = { readMembership, send: async (to, word) => (to.host === 'h1' ? right('?') : send(to, word)) }
+  const { nextStep } = verdictOf(await survey([{ host: 'h2', port: 2181 }], access))
+  expect(nextStep).toEqual({ action: 'follow-remedy', servers: [2, 3], text: 'REMEDY' })
 })
 
 it('asks for a client file if nothing listens at the default address', async () => {

@@ -8,8 +8,9 @@ import type { DiskTag, Notified, ServerEvent, Started } from '../../../src/serve
 import * as Floors from '../../../src/server/peers/floors.js'
 import { initial, type Server, type ServerConfig, step } from '../../../src/server/server.js'
 import { empty } from '../../../src/service/database.js'
-import { configOf, Ensemble } from '../ensemble.js'
+import { configOf, Ensemble, type EnsembleOptions } from '../ensemble.js'
 
+const THREE = { participants: 3 }
 const END = zxid(1, 5)
 const LATER = zxid(1, 9)
 const NOTHING: DiskTag = { floor: ZERO, recorded: undefined, isOutdated: false }
@@ -54,8 +55,12 @@ class Receiver {
 }
 
 /** Starts server 1 with a history that ends at `END`. */
-const looking = (participants = 3, durable: Partial<Started['durable']> = {}, floors?: Started['floors']): Receiver => {
-  const config = configOf({ participants }, 1)
+const looking = (
+  options: EnsembleOptions = THREE,
+  durable: Partial<Started['durable']> = {},
+  floors?: Started['floors'],
+): Receiver => {
+  const config = configOf(options, 1)
   const receiver = new Receiver(config, initial(config))
   const disk = { ...emptyDisk, acceptedEpoch: 1, currentEpoch: 1, base: END, loss: undefined, ...durable }
   receiver.receive({ kind: 'Started', durable: disk, database: empty, applied: 0, floors })
@@ -131,7 +136,7 @@ describe('a serving voter', () => {
 
 describe('a LOOKING server', () => {
   it('sends the stored floors, and neither sends nor accepts reports (ELEC-16.3)', () => {
-    const one = looking(3, {}, new Map([[2, END]]))
+    const one = looking(THREE, {}, new Map([[2, END]]))
     one.receive(from(2, 3, { recorded: LATER }, FOLLOWING))
     expect([one.tagFor(2), one.tagFor(3)]).toEqual([{ ...NOTHING, floor: END }, NOTHING])
     expect(one.receive({ kind: 'RecordDue', occasion: 'Periodic' })).toEqual([])
@@ -143,7 +148,7 @@ describe('a LOOKING server', () => {
     ['a later floor from a server that is no voter', looking(), from(9, 2, { floor: LATER }), false],
     [
       'a later floor, while it is incomplete',
-      looking(3, { loss: { kind: 'Unknown' } }),
+      looking(THREE, { loss: { kind: 'Unknown' } }),
       from(2, 2, { floor: LATER }),
       false,
     ],
@@ -170,7 +175,7 @@ describe('a LOOKING server', () => {
 
 describe('an outdated server', () => {
   it('discards the quorum that it had before, and tells all voters (ELEC-16.5)', () => {
-    const one = looking(5)
+    const one = looking({ participants: 5 })
     one.receive(from(2, 3), from(3, 3))
     expect(new Set(one.receive(from(4, 4, { floor: LATER })))).toEqual(new Set([2, 3, 4, 5]))
     one.receive(FINALIZE)
@@ -199,7 +204,7 @@ describe('an outdated server', () => {
   })
 
   it('does not complete the quorum of a leader that it heard before its floor', () => {
-    const one = looking(5)
+    const one = looking({ participants: 5 })
     one.receive(RESEND, from(3, 3, undefined, LEADING), from(2, 3, SERVES, FOLLOWING), from(2, 3, SERVES, FOLLOWING))
     expect(one.role).toBe('Looking')
   })
@@ -222,8 +227,15 @@ describe('an outdated server', () => {
     expect([one.role, one.candidate, one.alarms]).toEqual(['Following', 2, 2])
   })
 
+  it('waits if its old copy has two voters, but a hint has three (ELEC-16.7)', () => {
+    const one = looking({ participants: 2, joiners: 1 })
+    const configuration = { ...configOf(THREE, 1).core.ensemble, version: zxid(1, 7) }
+    one.receive(from(2, 2, { floor: LATER }, { configuration, configurationVersion: configuration.version }), FINALIZE)
+    expect([one.role, one.alarms]).toEqual(['Looking', 1])
+  })
+
   it('votes at once if there are only two voters', () => {
-    const one = looking(2)
+    const one = looking({ participants: 2 })
     one.receive(from(2, 2, { floor: LATER }))
     expect([one.role, one.alarms]).toEqual(['Following', 1])
   })
