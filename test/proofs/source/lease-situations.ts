@@ -12,7 +12,9 @@ export const situationsOf = ({ run, leader, session, isInherited, moves }: Story
   const expiry = steps.find(({ before, after }) => trackedIn(before, session) && !trackedIn(after, session))
   const lateMs = expiry ? expiry.now.monotonicMs - (trackedIn(expiry.before, session)?.deadlineMs ?? 0) : 0
   const stamps = steps.flatMap(({ id, now }) => (id === leader ? [now.monotonicMs] : []))
-  const isShortSession = steps.some((step) => isShort({ ...step, server: step.after }, run.timeoutMs))
+  const isShortSession = steps.some(
+    (step) => step.id === leader && isShort({ ...step, server: step.after }, run.timeoutMs),
+  )
   return {
     isShort: isShortSession,
     isLong: !isShortSession,
