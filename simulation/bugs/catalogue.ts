@@ -168,6 +168,9 @@ export const faults = {
   'new leader does not wait for former leases': patchServer(Sessions.ignoresFormerLeases),
   'leader forgets the lease of a non-member': patchServer(Sessions.forgetsLeaseOfNonMember),
   'leader waits for the lease of a healthy learner': patchServer(Sessions.distrustsReports),
+  'learner counts its lease by its own timeouts': patchServer(Sessions.countsByOwnTimeouts),
+  'server does not store the terms': patchServer(Sessions.storesNoTerms),
+  'leader passes on terms that have lapsed': patchServer(Sessions.keepsLapsedTerms),
   'leader answers a sync without confirmation': patchServer(Sessions.syncsUnconfirmed),
   'leader resumes a session without confirmation': patchServer(Sessions.resumesUnconfirmed),
 
@@ -175,6 +178,9 @@ export const faults = {
   'lease lasts one tick too long': patchServer(Server.extendsLease),
   'grant ignores the age of the quorum': patchServer(Server.grantsWithoutAge),
   'fence stands at the commit point': patchServer(Server.fencesAtCommit),
+  'outdated server votes': patchServer(Server.votesWhileOutdated),
+  'floor is too high': patchServer(Server.raisesFloors),
+  'server does not store the floors': patchServer(Server.storesNoFloors),
 } as const satisfies Readonly<Record<string, Fault>>
 
 export type FaultName = keyof typeof faults

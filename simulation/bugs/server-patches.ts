@@ -8,6 +8,7 @@ import * as Zxids from '../../src/core/zxid.js'
 import { checkedStep } from '../../src/server/peers/claims.js'
 import type { ServerEffect } from '../../src/server/effect.js'
 import type { ServerEvent } from '../../src/server/event.js'
+import * as server from '../../src/server/server.js'
 import type { Server } from '../../src/server/server.js'
 import * as Databases from '../../src/service/database.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
@@ -55,6 +56,31 @@ export const fencesAtCommit = rewriteSteps((_before, _event, step) => {
   )
   return { ...step, server: { ...step.server, peer: { ...peer, role: { ...peer.role, learners } } } }
 })
+
+/**
+ * Violates ELEC-16.5. An outdated server takes each voter that shows it a higher floor for outdated too, so that it finds no
+ * quorum to wait for. The others count its vote.
+ */
+export const votesWhileOutdated: Program = {
+  initial: server.initial,
+  step: (config, before, event, now) => {
+    if (event.kind !== 'Notified' || event.disk === undefined) return server.step(config, before, event, now)
+    const isOutdated = Zxids.isAfter(event.disk.floor, Histories.lastZxid(before.peer.history))
+    return server.step(config, before, { ...event, disk: { ...event.disk, isOutdated } }, now)
+  },
+}
+
+/** Violates ELEC-16.2: the floor is the transaction after the reported one, so a healthy server seems outdated. */
+export const raisesFloors = rewriteEvents((event) =>
+  event.kind === 'Notified' && event.disk?.recorded !== undefined
+    ? { ...event, disk: { ...event.disk, recorded: Zxids.next(event.disk.recorded) } }
+    : event,
+)
+
+/** Violates ELEC-16.2: a voter forgets the floors of the others when it restarts. */
+export const storesNoFloors = rewriteEffects((effect) => [
+  effect.kind === 'RecordCommitted' ? { ...effect, floors: new Map() } : effect,
+])
 
 /** Violates RECFG-10: an empty observer skips the fence, although a later leader may have made it a voter. */
 export const fencesOnlyVoters = rewriteConfig((config, event) => {

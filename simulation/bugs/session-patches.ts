@@ -4,10 +4,11 @@ import type { ServerEvent } from '../../src/server/event.js'
 import * as server from '../../src/server/server.js'
 import type { ServerStep } from '../../src/server/server.js'
 import type { Contact, Lease } from '../../src/server/sessions/lease.js'
+import { termsFor } from '../../src/server/sessions/terms.js'
 import type { TrackedSession } from '../../src/server/sessions/tracker.js'
 import * as SortedMaps from '../../src/service/sorted-map.js'
 import type { Program } from '../world/machines/node.js'
-import { rewriteSteps } from './fault.js'
+import { rewriteEffects, rewriteEvents, rewriteSteps } from './fault.js'
 
 // --- Expiry
 
@@ -66,6 +67,28 @@ export const forgetsLeaseOfNonMember = rewriteSteps(({ lease }, _event, step) =>
 export const distrustsReports = rewriteSteps((_before, _event, step) =>
   withContacts(step, ({ receivedAtMs }) => ({ interruptedAtMs: receivedAtMs })),
 )
+
+// --- Terms
+
+/** Violates SESS-7.10, as release 0.2.0 does: a learner counts its lease by its own timeouts. */
+export const countsByOwnTimeouts = rewriteEvents((event, { core }) => {
+  if (event.kind !== 'Received' || event.packet.type !== 'NEWLEADER' || event.packet.terms === undefined) return event
+  const terms = { ...event.packet.terms, current: termsFor(core.timing) }
+  return { ...event, packet: { ...event.packet, terms } }
+})
+
+/** Violates SESS-7.10: after a restart, a leader knows only its own timeouts. */
+export const storesNoTerms = rewriteEffects((effect) => (effect.kind === 'RecordTerms' ? [] : [effect]))
+
+/** Violates SESS-7.10: a leader passes on the terms of earlier epochs, however long it has served. */
+export const keepsLapsedTerms = rewriteSteps((_before, _event, step) => ({
+  ...step,
+  effects: step.effects.map((effect) =>
+    effect.kind === 'Send' && effect.packet.type === 'NEWLEADER'
+      ? { ...effect, packet: { ...effect.packet, terms: step.server.lease.terms } }
+      : effect,
+  ),
+}))
 
 // --- Syncs
 

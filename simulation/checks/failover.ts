@@ -6,7 +6,7 @@ import type { ServerId } from '../../src/core/configuration.js'
 import type { Epoch } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Server } from '../../src/server/state.js'
-import { budgetsOf } from './budgets/budgets.js'
+import { failoverMs, joinMs, longestOf, roundTripMs } from './budgets/budgets.js'
 import { isQuorum } from './budgets/context.js'
 import type { WorldOptions } from '../world/options.js'
 import { livenessMsOf } from './progress.js'
@@ -21,25 +21,24 @@ const SPARE_COUNTERS = 1_000_000
  */
 export const checkFailover = (world: CheckedWorld, options: WorldOptions): void => {
   if (options.hasBudgets !== true || options.failover !== true) return
-  const budgets = budgetsOf(options)
-  waitForRecovery(world, options)
+  waitForRecovery(world)
   const plan = planFailover(world, options)
   if (plan === undefined) return
-  writeWithSlowDisk(world, options, plan.leader)
+  writeWithSlowDisk(world, plan.leader)
   // Wait for less than a round trip, so that the seed selects the stage of the write at which the leader crashes.
-  writeAndWait(world, Math.abs(options.seed) % budgets.roundTripMs)
+  writeAndWait(world, Math.abs(options.seed) % roundTripMs)
   if (hasSeenReconfiguration(world, plan)) return
   for (const server of world.servers) if (!plan.survivors.includes(server)) world.run({ kind: 'crash', server })
-  expectServing(world, plan, plan.survivors, budgets.failoverMs, 'the leader crashed')
+  expectServing(world, plan, plan.survivors, failoverMs, 'the leader crashed')
   for (const server of plan.members) world.run({ kind: 'restart', server })
-  expectServing(world, plan, plan.members, budgets.joinMs, 'the crashed servers restarted')
+  expectServing(world, plan, plan.members, joinMs, 'the crashed servers restarted')
 }
 
 /** Advances the time until no fault has effects any more, but at most until the deadline of liveness. */
-const waitForRecovery = (world: CheckedWorld, options: WorldOptions): void => {
-  const budgets = budgetsOf(options)
-  for (let waitedMs = 0; waitedMs < livenessMsOf(options) && world.isRecovering(); waitedMs += budgets.heartbeatMs)
-    world.run({ kind: 'advance', ms: budgets.heartbeatMs })
+const waitForRecovery = (world: CheckedWorld): void => {
+  const ms = longestOf(world.timeouts(), 'heartbeatMs')
+  for (let waitedMs = 0; waitedMs < livenessMsOf(world) && world.isRecovering(); waitedMs += ms)
+    world.run({ kind: 'advance', ms })
 }
 
 /** The ensemble before the failover, and the servers that will stay up. */
@@ -98,11 +97,10 @@ const writeAndWait = (world: CheckedWorld, ms: number): void => {
  * The followers form a quorum without the leader, so a write must commit in time even while the leader's fsync is
  * pending (BCAST-4).
  */
-const writeWithSlowDisk = (world: CheckedWorld, options: WorldOptions, server: ServerId): void => {
-  const budgets = budgetsOf(options)
+const writeWithSlowDisk = (world: CheckedWorld, server: ServerId): void => {
   // A healthy fsync takes at least 1 ms, so this factor makes it last at least two round trips.
-  world.run({ kind: 'slowDisk', server, factor: 2 * budgets.roundTripMs })
-  writeAndWait(world, budgets.joinMs)
+  world.run({ kind: 'slowDisk', server, factor: 2 * roundTripMs })
+  writeAndWait(world, joinMs)
   world.run({ kind: 'repair', server })
 }
 

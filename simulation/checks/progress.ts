@@ -6,7 +6,7 @@ import { configurationOf } from '../../src/service/configuration/data.js'
 import type { PersistentFault, WorldOptions } from '../world/options.js'
 import { isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
-import { budgetsOf } from './budgets/budgets.js'
+import { budgetsOf, longestOf } from './budgets/budgets.js'
 import { votersIn } from './budgets/context.js'
 import type { CheckedWorld } from './checked-world.js'
 import { canElect } from './electability.js'
@@ -14,9 +14,9 @@ import { canElect } from './electability.js'
 /** With the default timeouts, the deadline for a write to commit once no new faults are injected (LIVE-1…4). */
 export const LIVENESS_MS = 60_000
 
-/** Returns that deadline for a world. It grows with initLimit, because each failed election may last so long. */
-export const livenessMsOf = (options: Pick<WorldOptions, 'timeouts'>): number =>
-  LIVENESS_MS * Math.max(1, budgetsOf(options).initMs / budgetsOf({}).initMs)
+/** Returns that deadline for a world. It grows with the longest initLimit, because each failed election may last so long. */
+export const livenessMsOf = (world: CheckedWorld): number =>
+  LIVENESS_MS * Math.max(1, longestOf(world.timeouts(), 'initMs') / budgetsOf({}).initMs)
 
 const STEP_MS = 2_000
 
@@ -24,8 +24,8 @@ const STEP_MS = 2_000
  * Ends all faults and restarts all stopped servers. A write must then commit in time, or a LIVENESS
  * violation is reported.
  */
-export const settle = (world: CheckedWorld, options: Pick<WorldOptions, 'timeouts'> = {}): void => {
-  const limitMs = livenessMsOf(options)
+export const settle = (world: CheckedWorld): void => {
+  const limitMs = livenessMsOf(world)
   world.run({ kind: 'heal' })
   for (const server of world.servers) {
     world.run({ kind: 'repair', server })
@@ -37,7 +37,7 @@ export const settle = (world: CheckedWorld, options: Pick<WorldOptions, 'timeout
 
 /** Checks that every incomplete voter becomes complete in time (ELEC-10). Call this after `settle`. */
 export const checkRepairs = (world: CheckedWorld, options: WorldOptions): void => {
-  const limitMs = livenessMsOf(options)
+  const limitMs = livenessMsOf(world)
   const incomplete = (): readonly ServerId[] =>
     votersOf(options).filter((voter) => world.stateOf(voter)?.peer.incomplete !== undefined)
   for (let waitedMs = 0; waitedMs < limitMs && incomplete().length > 0; waitedMs += STEP_MS)
@@ -98,20 +98,15 @@ export const checkMinorityFault = (world: CheckedWorld, options: WorldOptions): 
   const keptRunning = fault === 'crash' ? healthy : world.servers
   // A server with a slow disk still communicates. The other faults disconnect it.
   const connected = fault === 'slowDisk' ? world.servers : healthy
-  const limitMs = livenessMsOf(options)
-  if (awaitCommit(world, keptRunning, limitMs)) checkLeaderIsStable(world, options, connected, why)
+  const limitMs = livenessMsOf(world)
+  if (awaitCommit(world, keptRunning, limitMs)) checkLeaderIsStable(world, connected, why)
   else if (!isReconfigurable(options) || !connected.every(world.isUp) || canElect(peersOf(world, connected)))
     world.report('LIVE-4', `no write commits within ${limitMs} ms ${why}`)
 }
 
 /** Checks that the `connected` servers keep their leader. `why` ends the violation's message. */
-const checkLeaderIsStable = (
-  world: CheckedWorld,
-  options: WorldOptions,
-  connected: readonly ServerId[],
-  why: string,
-): void => {
-  const stableMs = budgetsOf(options).initMs + STABLE_MARGIN_MS
+const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[], why: string): void => {
+  const stableMs = longestOf(world.timeouts(), 'initMs') + STABLE_MARGIN_MS
   let last = sampleEpochs(world, connected)
   for (let watchedMs = 0; watchedMs < stableMs && world.violation() === undefined; watchedMs += POLL_MS) {
     world.run({ kind: 'advance', ms: POLL_MS })

@@ -14,6 +14,7 @@ import { hashOf } from '../world/reports/fingerprint.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
 import { checkContract } from './checks/contract/contract.js'
+import { LOSS_EXCUSES } from './checks/contract/old-disks.js'
 import { Ensemble } from './ensemble/ensemble.js'
 import { EventLoop, TooLong } from './system/event-loop.js'
 import type { Excuse } from './ensemble/excuses.js'
@@ -73,7 +74,8 @@ export const runHostSchedule = async (
       if (error instanceof TooLong) log.report('UNKNOWN', String(error))
       else log.report('TOTAL', error instanceof Error ? (error.stack ?? '') : String(error))
     })
-  if (log.violation === undefined) {
+  // The history is complete only after the final reads, which an excused vote of a reverted disk prevents.
+  if (log.violation === undefined && !LOSS_EXCUSES.some((excuse) => log.excused.has(excuse))) {
     const history = runner.workload.history()
     const verdict = all([checkWithZxids(history), checkFreshness(history)])
     if (verdict.kind === 'Violation')

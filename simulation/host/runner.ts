@@ -12,7 +12,7 @@ import { inject } from './ensemble/inject.js'
 import { competeForLocks } from './clients/lock.js'
 import { INITIALIZE } from './ensemble/installation.js'
 import type { MemberOperator } from './operator/member-operator.js'
-import { awaitJoin, canReconfigure, intervene, reconfigure, stop } from './operator/operator.js'
+import { awaitJoin, canReconfigure, intervene, reconfigure, setTimeouts, stop } from './operator/operator.js'
 import { checkNewPasswords } from './checks/passwords.js'
 import { completeMembers, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './ensemble/promises.js'
 import { Roaming } from './clients/roaming.js'
@@ -27,6 +27,7 @@ import { connectIdly, flood } from './clients/silent-connections.js'
 import { readSlowly } from './clients/slow-reader.js'
 import { Workload } from './clients/workload.js'
 import { DataFaults } from './faults/data-faults.js'
+import { DiskImages } from './faults/disk-images.js'
 import { deposeLeader, isolateLeader, killLeader } from './faults/leader-faults.js'
 
 /** The time for which a check waits for a server that need not serve. It suffices for an election. */
@@ -47,6 +48,7 @@ export class Runner {
   readonly workload: Workload
   private readonly roaming: Roaming
   private readonly dataFaults: DataFaults
+  private readonly images: DiskImages
   /** One description per command that has started. */
   readonly descriptions: string[] = []
 
@@ -63,6 +65,7 @@ export class Runner {
     this.workload = new Workload(ensemble, network)
     this.roaming = new Roaming(ensemble, network)
     this.dataFaults = new DataFaults(ensemble, network, this.workload, operator)
+    this.images = new DiskImages(ensemble)
   }
 
   async play(): Promise<void> {
@@ -122,6 +125,10 @@ export class Runner {
     const { ensemble } = this
     if (command.kind === 'damage' || command.kind === 'replaceData') {
       this.record(command, await this.dataFaults.damage(command, this.descriptions.length))
+      return
+    }
+    if (command.kind === 'setTimeouts' || command.kind === 'saveImage' || command.kind === 'revertDisk') {
+      this.record(command, this.changeFiles(command) ? showHostCommand(command) : undefined)
       return
     }
     if (command.kind === 'operate') return this.operate(command)
@@ -194,6 +201,16 @@ export class Runner {
     }
   }
 
+  /** Returns whether the command has had an effect. */
+  private changeFiles(
+    command: Extract<HostCommand, { readonly kind: 'setTimeouts' | 'saveImage' | 'revertDisk' }>,
+  ): boolean {
+    const [server] = this.ensemble.select([command.server])
+    if (server === undefined) return false
+    if (command.kind === 'setTimeouts') return setTimeouts(this.ensemble, server, command.timeouts)
+    return command.kind === 'saveImage' ? this.images.save(server) : this.images.revert(server)
+  }
+
   /** Ends the faults, and follows a runbook if it applies. Every member must serve afterwards. */
   private async operate(command: Operation): Promise<void> {
     const { ensemble, network, operator, workload } = this
@@ -205,6 +222,7 @@ export class Runner {
     if (server === undefined || isDamaged || !isApplicable(ensemble, command)) return
     this.descriptions.pop()
     this.record(command, showHostCommand(command))
+    this.images.clear()
     const commands = new DataCommands(ensemble, this.procedures, command.commandFaults)
     await RUNBOOKS[command.runbook]({ ...command, commands, ensemble, network, operator, server, workload })
     await this.read(ensemble.members())

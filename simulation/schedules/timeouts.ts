@@ -4,10 +4,11 @@ import { defaultTiming } from '../../src/core/config.js'
 import type { Schedule } from '../checks/schedule.js'
 import type { Command } from '../world/command.js'
 import { faultNames, isAllowed } from '../world/faults.js'
-import type { Timeouts } from '../world/options.js'
 import { worldTiming, worldTimingOf } from '../world/options.js'
+import { areCompatible, type Timeouts } from '../world/timeouts.js'
 import { between, objects, weighted } from './combinators.js'
-import { lostContact } from './workloads/lost-contact.js'
+import { either, sequence } from './episodes.js'
+import { lostContact, otherTerms } from './workloads/lost-contact.js'
 import { COMMANDS_PER_SCHEDULE } from './workloads/workloads.js'
 
 /** Generates the session timeouts that clients ask for. Some are outside the range that servers grant by default. */
@@ -52,7 +53,33 @@ const stretch = ({ syncLimit, tickTimeMs }: Timeouts, command: Command): Command
   return isWait && command.ms >= LONG_WAIT_MS ? { ...command, ms: Math.round(factor * command.ms) } : command
 }
 
-/** Gives a schedule other timeouts, and begins it with episodes in which those timeouts matter most. */
+/** Draws a few timeouts that suit `first` and each other. The result generates one of them, or `first`. */
+export const timeoutsBeside = (
+  first: Timeouts,
+  candidates: fc.Arbitrary<Timeouts>,
+): fc.Arbitrary<fc.Arbitrary<Timeouts>> => {
+  const suitable = candidates.filter((each) => areCompatible(each, first))
+  const add = (all: readonly Timeouts[], next: Timeouts): readonly Timeouts[] =>
+    all.every((each) => areCompatible(each, next)) ? [...all, next] : all
+  return fc.tuple(suitable, suitable, suitable).map((drawn) => fc.constantFrom(...drawn.reduce(add, [only(first)])))
+}
+
+/** Begins a schedule with a change of terms, and gives most servers that it restarts their own timeouts. */
+const withOwnTimeouts = ({ options, commands }: Schedule): fc.Arbitrary<Schedule> =>
+  fc.tuple(timeoutsBeside(worldTimingOf(options), timeouts), otherTerms(options, 1)).chain(([own, first]) =>
+    sequence(
+      [...first.filter(isAllowed(options.faults ?? faultNames)), ...commands].map((command) => {
+        if (command.kind !== 'restart') return command
+        const edit = objects({ kind: 'setTimeouts', server: command.server }, { timeouts: own })
+        return [either(edit, edit, []), command]
+      }),
+    ).map((edited) => ({ options, commands: edited })),
+  )
+
+/**
+ * Gives a schedule other timeouts, and begins it with episodes in which those timeouts matter most. In half of these
+ * schedules, the timeouts also differ between the servers.
+ */
 export const withOtherTimeouts = (schedule: Schedule): fc.Arbitrary<Schedule> =>
   timeouts
     .chain((drawn) =>
@@ -70,3 +97,4 @@ export const withOtherTimeouts = (schedule: Schedule): fc.Arbitrary<Schedule> =>
         ],
       })),
     )
+    .chain((uniform) => fc.oneof(fc.constant(uniform), withOwnTimeouts(uniform)))

@@ -6,6 +6,7 @@ import type { ServerTimer } from '../../src/server/event.js'
 import { OPEN, READ_ONLY } from '../../src/service/acl.js'
 import type { CreateOperation } from '../../src/service/request.js'
 import { addWatchMode, watcherType } from '../../src/service/watcher-type.js'
+import { showTimeouts, type Timeouts } from './timeouts.js'
 import type { RawRequest } from './raw-request.js'
 import { requestOfRaw } from './raw-request.js'
 import { showRequest } from './reports/show-request.js'
@@ -134,6 +135,11 @@ export type Command =
       readonly leaving?: readonly ServerId[]
       readonly version?: 'last' | 'unknown'
     }
+  /**
+   * Gives a stopped server other timeouts for its next start. The command is ignored while the server runs, and if the
+   * limit of one server would not exceed the tick of another.
+   */
+  | { readonly kind: 'setTimeouts'; readonly server: ServerId; readonly timeouts: Timeouts }
   /**
    * Only nodes have this fault. The server crashes after the step that writes its `write`-th record from now on. It loses
    * that record and all later ones, and restarts at once. As the first command, it also counts the first start's records.
@@ -369,6 +375,8 @@ export const showCommand = (command: Command): string => {
     }
     case 'crashAtWrite':
       return `crash and restart server ${command.server} when it has written ${pluralize(command.write, 'more record')}, losing the last`
+    case 'setTimeouts':
+      return `give server ${command.server} the timeouts ${showTimeouts(command.timeouts)}`
     case 'restart':
       return `restart server ${command.server}`
     case 'replaceDisk': {

@@ -19,6 +19,8 @@ export const faultGroups = {
  * - `tornSectors` lets a power cut keep any sectors of an unfinished write, and not only a prefix.
  * - `shortSession` adds clients that take locks with any session timeouts, and sometimes reconnect.
  * - `memberCommand` runs `zab member` in an ensemble from `zab init`. Such a schedule edits no line by hand.
+ * - `otherTimeouts` gives a server its own timeouts before it restarts. The world does that without a fault of its own.
+ * - `revertedDisk` restarts a server from an earlier image of its disk. Unlike with `olderDisk`, recovery sees no loss.
  * - `foreignDisk` gives a server the data of another ensemble, or a copy of a peer's data.
  * - `divergence` changes the digest of a learner's tree in memory, so the learner must discard its history.
  */
@@ -27,7 +29,7 @@ export const hostFaultGroups = {
   process: ['shutdown', 'kill'],
   disk: ['steadySlowDisk', 'tornSectors'],
   clients: ['shortSession', 'flood'],
-  operators: ['memberCommand'],
+  operators: ['memberCommand', 'otherTimeouts'],
   runbooks: [
     ...(['editId', 'unsafeEdit', 'downgrade', 'moveHosts', 'editVoters', 'replaceVoter'] as const),
     ...(['clone', 'migrate', 'acceptLoss', 'restore', 'skipSync'] as const),
@@ -35,6 +37,7 @@ export const hostFaultGroups = {
   damage: [
     ...(['zeroedBlock', 'shortenedFile', 'emptiedFile', 'deletedFile', 'flippedBit', 'unreadableFile'] as const),
     ...(['liveDamage', 'multipleDamage', 'oldFileDamage', 'configurationDamage', 'foreignDisk', 'divergence'] as const),
+    'revertedDisk',
   ],
 } as const
 
@@ -54,12 +57,13 @@ export const hostFaultNames: readonly AnyFault[] = [
 
 /**
  * On whole servers, these faults only vary a stop or a damaged file. Alone, they inject nothing. Select `tornSectors`
- * together with `crash` and `crashAtEffect`. The last four extend a kind of damage, such as `shortenedFile`, to a
+ * together with `crash` and `crashAtEffect`, and `otherTimeouts` with any stop. The last four extend a kind of damage, such as `shortenedFile`, to a
  * running server, several files, older files or the configuration.
  */
 export const hostFaultModifiers: readonly AnyFault[] = [
   'crashAtEffect',
   'tornSectors',
+  'otherTimeouts',
   'liveDamage',
   'multipleDamage',
   'oldFileDamage',
@@ -112,6 +116,7 @@ export const faultOf = (command: Command): FaultName | undefined => {
     case 'rawConnect':
     case 'rawSend':
     case 'restart':
+    case 'setTimeouts':
     case 'heal':
     case 'repair':
       return undefined

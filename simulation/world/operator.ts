@@ -15,6 +15,7 @@ import * as Networks from './network/network.js'
 import { reconfigurableMemberOf } from './options.js'
 import type { WorldState } from './state.js'
 import { advance, runNext } from './state.js'
+import { areCompatible } from './timeouts.js'
 
 /** Executes one command on the simulated world. */
 export const perform = (world: WorldState, command: Command): void => {
@@ -57,6 +58,11 @@ export const perform = (world: WorldState, command: Command): void => {
     case 'storm':
       storm(world.clients, command.path, command.count)
       return
+    case 'setTimeouts': {
+      const node = nodeToEdit(world, command)
+      if (node !== undefined) node.timeouts = command.timeouts
+      return
+    }
     case 'cut':
     case 'isolate':
     case 'partition':
@@ -77,6 +83,16 @@ export const perform = (world: WorldState, command: Command): void => {
       if (node !== undefined) performOnMachine(node, command)
     }
   }
+}
+
+/** Returns the machine that gets these timeouts, or undefined if the command is ignored. */
+const nodeToEdit = (
+  { nodes }: WorldState,
+  { server, timeouts }: Extract<Command, { readonly kind: 'setTimeouts' }>,
+): MachineNode | undefined => {
+  const node = nodes.get(server)
+  const suitsAll = nodes.values().every((other) => other === node || areCompatible(other.timeouts, timeouts))
+  return node !== undefined && !Nodes.isUp(node) && suitsAll ? node : undefined
 }
 
 type ClientCommand = Extract<Command, { readonly kind: 'request' | 'move' | 'drop' | 'reconfigure' }>
@@ -101,7 +117,7 @@ const performOnClient = (world: WorldState, client: Client, command: ClientComma
 /** The commands that name a server, except for those that affect its links or clients. */
 type MachineCommand = Exclude<
   Extract<Command, { readonly server: ServerId }>,
-  { readonly kind: 'isolate' | 'move' | 'rawConnect' | 'crashAtWrite' }
+  { readonly kind: 'isolate' | 'move' | 'rawConnect' | 'crashAtWrite' | 'setTimeouts' }
 >
 
 /** Executes a command that affects the process, disk or clock of one machine. */
@@ -181,6 +197,8 @@ export const isNoteworthy = (world: WorldState, command: Command): boolean => {
       return false
     case 'restart':
       return isUp(command.server) === false
+    case 'setTimeouts':
+      return nodeToEdit(world, command) !== undefined
     case 'replaceDisk':
       return world.nodes.get(command.server)?.host.canLoseDisk(command.server) === true
     case 'crash':

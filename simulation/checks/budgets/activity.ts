@@ -39,6 +39,8 @@ export interface LearnerConnection {
 /** The recorded activity of one process. A crash discards this record. */
 export interface Activity {
   readonly id: ServerId
+  /** The budgets that follow from this server's own timeouts. */
+  readonly budgets: Budgets
   /** The state before the step that is being checked. */
   server: Server
   roleAtMs: number
@@ -75,7 +77,8 @@ export interface ObservedStep {
 }
 
 /** Creates the activity record for a process that is about to start. */
-export const makeActivity = (id: ServerId, server: Server): Activity => ({
+export const makeActivity = (id: ServerId, server: Server, budgets: Budgets): Activity => ({
+  budgets,
   ...{ id, server, roleAtMs: 0, serviceAtMs: 0, configuredAtMs: 0, receivedAtMs: 0, quorumAtMs: 0, resendMs: 0 },
   ...{ snapshot: Zxids.ZERO, connectRetries: 0, proposals: [], commits: [], learners: new Map(), clients: new Map() },
 })
@@ -89,7 +92,7 @@ export const hasChangedRole = ({ before, after }: ObservedStep): boolean =>
   before.peer.incarnation !== after.peer.incarnation || before.peer.role.kind !== after.peer.role.kind
 
 /** Updates the server's record from the event of a step: connections, receive times and timer counts. */
-export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedStep): void => {
+export const recordEvent = ({ own, nowMs, event }: ObservedStep): void => {
   switch (event.kind) {
     case 'Started':
       own.snapshot = event.database.lastProcessed
@@ -117,14 +120,14 @@ export const recordEvent = (budgets: Budgets, { own, nowMs, event }: ObservedSte
       return
     case 'TimerFired':
       if (event.timer === 'learner.reconnect') own.connectRetries += 1
-      if (event.timer === 'liveness') countLateAcks(budgets, own, nowMs)
+      if (event.timer === 'liveness') countLateAcks(own, nowMs)
       return
     default:
   }
 }
 
 /** Counts, for each learner of a leader, the consecutive liveness checks at which its ACK was late. */
-const countLateAcks = (budgets: Budgets, { learners, proposals }: Activity, nowMs: number): void => {
+const countLateAcks = ({ budgets, learners, proposals }: Activity, nowMs: number): void => {
   const checkIntervalMs = budgets.syncMs / 2
   for (const learner of learners.values()) {
     const unacknowledgedForMs = nowMs - firstAfterMs(proposals, learner.acknowledged)

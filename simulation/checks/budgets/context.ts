@@ -17,10 +17,13 @@ export interface BudgetHost extends WorldView {
 
 /** The world, its faults, and the records of the running processes. */
 export interface Context extends BudgetHost {
-  readonly budgets: Budgets
   readonly health: Health
   readonly activities: ReadonlyMap<ServerId, Activity>
 }
+
+/** Returns a budget of the slowest running server. */
+export const longestAmongRunning = ({ activities }: Context, name: keyof Budgets): number =>
+  Math.max(0, ...activities.values().map(({ budgets }) => budgets[name]))
 
 /** Returns the ids of the voters. */
 export const votersIn = ({ members }: Configuration): readonly ServerId[] =>

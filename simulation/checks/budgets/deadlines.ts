@@ -9,6 +9,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Activity, LearnerConnection } from './activity.js'
 import { firstAfterMs } from './activity.js'
+import { joinMs, roundTripMs } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isQuorum, isVoter, votersIn } from './context.js'
 
@@ -17,7 +18,7 @@ type Deadline = (clause: string, budgetMs: number, sinceMs: number, what: string
 
 /** Checks whether the server has missed a deadline, based on its state after the previous step. */
 export const checkDeadlines = (context: Context, own: Activity): void => {
-  const { budgets } = context
+  const { budgets } = own
   const nowMs = context.nowMs()
   const startMs = Math.max(context.health.process(own.id), own.roleAtMs, own.serviceAtMs, own.configuredAtMs)
   /** Reports an overdue wait. Time before the server's latest fault or change of role or configuration is free. */
@@ -42,14 +43,14 @@ export const checkDeadlines = (context: Context, own: Activity): void => {
 
 /** Checks that a leader steps down without a quorum, commits with one, and serves its learners and clients in time. */
 const checkLeader = (context: Context, own: Activity, deadline: Deadline): void => {
-  const { budgets } = context
+  const { budgets } = own
   if (hasSyncedQuorum(context, own)) own.quorumAtMs = context.nowMs()
   // The leader checks its quorum at each heartbeat, so it must step down within one heartbeat.
   deadline('BCAST-8', budgets.heartbeatMs, own.quorumAtMs, 'has led without a quorum')
   // The time of the oldest uncommitted proposal.
   const proposedAtMs = firstAfterMs(own.proposals, own.server.database.lastProcessed)
-  if (hasHealthyQuorum(context, own, proposedAtMs, budgets.roundTripMs))
-    deadline('LIVE-4', budgets.roundTripMs, proposedAtMs, 'has a healthy quorum but has not committed a proposal')
+  if (hasHealthyQuorum(context, own, proposedAtMs, roundTripMs))
+    deadline('LIVE-4', roundTripMs, proposedAtMs, 'has a healthy quorum but has not committed a proposal')
   for (const [id, learner] of own.learners) checkConnection(context, own, id, learner, deadline)
   // For its own clients, this server is both the checked server and the leader.
   checkClients(context, own, own, deadline)
@@ -66,13 +67,13 @@ const checkConnection = (
   learner: LearnerConnection,
   deadline: Deadline,
 ): void => {
-  const { budgets } = context
+  const { budgets } = own
   const { syncedAtMs, receivedAtMs, pingedAtMs } = learner
   if (syncedAtMs === Infinity) {
     // The learner has not acknowledged NEWLEADER. Allow two periods and the handshake's round trips. A period is
     // initLimit, which doubles with each timeout of an earlier learner, up to one minute.
     const periodMs = Math.min(budgets.initMs * 2 ** own.server.attemptLimit.timeouts, 60_000)
-    const handshakeMs = 2 * periodMs + budgets.joinMs
+    const handshakeMs = 2 * periodMs + joinMs
     return deadline('LIVE-2', handshakeMs, receivedAtMs, 'has failed to disconnect the unsynchronized learner', id)
   }
   deadline('LIVE-3', budgets.heartbeatMs, Math.max(syncedAtMs, pingedAtMs), 'has sent no PING to server', id)
@@ -80,7 +81,7 @@ const checkConnection = (
   // While both servers and their link are healthy, the learner must answer each PING within a round trip.
   const connectedMs = connectedSinceMs(context, own, id)
   const silentSinceMs = Math.max(connectedMs, receivedAtMs)
-  const pingReplyMs = budgets.heartbeatMs + budgets.roundTripMs
+  const pingReplyMs = budgets.heartbeatMs + roundTripMs
   deadline('LIVE-3', pingReplyMs, silentSinceMs, 'has received nothing from the healthy learner', id)
   // The time of the oldest proposal that the learner has not acknowledged. Only voters must acknowledge.
   const proposedAtMs = Math.max(syncedAtMs, firstAfterMs(own.proposals, learner.acknowledged))
@@ -88,7 +89,7 @@ const checkConnection = (
   deadline('BCAST-8', budgets.dropMs, proposedAtMs, 'has failed to disconnect the lagging follower', id)
   // If its disk is healthy too, the follower must acknowledge within a round trip.
   const healthyMs = Math.max(proposedAtMs, connectedMs, context.health.disk(id))
-  deadline('LIVE-4', budgets.roundTripMs, healthyMs, 'has waited for an ACK from the healthy follower', id)
+  deadline('LIVE-4', roundTripMs, healthyMs, 'has waited for an ACK from the healthy follower', id)
 }
 
 /** Checks that a learner applies its leader's commits and responds to its own clients in time. */
@@ -97,7 +98,7 @@ const checkLearner = (context: Context, own: Activity, leader: Activity, deadlin
   const committedAtMs = firstAfterMs(leader.commits, own.server.database.lastProcessed)
   deadline(
     'LIVE-4',
-    context.budgets.roundTripMs,
+    roundTripMs,
     Math.max(connectedMs, committedAtMs),
     'has not applied a transaction committed by leader',
     leader.id,
@@ -110,9 +111,10 @@ const checkLearner = (context: Context, own: Activity, leader: Activity, deadlin
 
 /**
  * Checks that the server responds to pending client requests in time, provided that its leader has a healthy quorum.
+ * A response may wait for a heartbeat, so the leader's tick applies.
  */
 const checkClients = (context: Context, own: Activity, leader: Activity, deadline: Deadline): void => {
-  const { budgets } = context
+  const { budgets } = leader
   for (const [connection, { pending, atMs }] of own.clients) {
     if (pending <= 0) continue
     const sinceMs = Math.max(atMs, connectedSinceMs(context, leader, own.id))

@@ -11,6 +11,7 @@ import { showEvent } from '../../world/reports/show.js'
 import { hasDataOrDamage } from '../elections.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
+import { CONNECT_RETRIES, joinMs } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isVoter, votersIn } from './context.js'
 
@@ -40,13 +41,13 @@ export const checkDepartures = (context: Context, step: ObservedStep): void => {
  * Checks that state left over from a server's previous role cannot delay its current role. Call this after the step is
  * recorded.
  */
-export const checkLeftovers = ({ budgets, report }: Context, { own, before, after }: ObservedStep): void => {
+export const checkLeftovers = ({ report }: Context, { own, before, after }: ObservedStep): void => {
   const { role, failedLeaders } = after.peer
   const isLearner = 'leader' in role
   if (isLearner && own.learners.size > 0)
     report('DISC-1', `server ${own.id} is not the leader but keeps a connection from a learner open`)
-  if (own.connectRetries > budgets.connectRetries)
-    report('DISC-1', `server ${own.id} retries the connection to its leader more than ${budgets.connectRetries} times`)
+  if (own.connectRetries > CONNECT_RETRIES)
+    report('DISC-1', `server ${own.id} retries the connection to its leader more than ${CONNECT_RETRIES} times`)
   // When a server stops serving, it must enter the election without excluding any candidate for earlier failures.
   if (before.service.kind === 'NotServing' || after.service.kind !== 'NotServing') return
   if (failedLeaders.size > 0)
@@ -92,18 +93,18 @@ const canLeave = (context: Context, step: ObservedStep): boolean => {
   // initLimit bounds the time to join the leader. After that, syncLimit bounds the leader's silence.
   if (event.kind === 'TimerFired')
     return before.service.kind === 'NotServing'
-      ? hasTimedOut(context, step, own.roleAtMs, context.budgets.initMs)
-      : hasTimedOut(context, step, own.receivedAtMs, context.budgets.syncMs)
+      ? hasTimedOut(context, step, own.roleAtMs, step.own.budgets.initMs)
+      : hasTimedOut(context, step, own.receivedAtMs, step.own.budgets.syncMs)
   return context.options.reconfiguration === true && isDisplacedByConfiguration(step)
 }
 
 /** Returns whether a learner must reconnect instead of leaving, because its leader has offered no epoch (DISC-1). */
-const mustRetryConnection = ({ budgets, health }: Context, { own, before, nowMs }: ObservedStep): boolean => {
+const mustRetryConnection = ({ health }: Context, { own, before, nowMs }: ObservedStep): boolean => {
   const { role } = before.peer
   const awaitsEpoch = 'leader' in role && !('epoch' in role.phase)
   // A process fault since the role began may have used up the retries.
   const hasHadFault = health.process(own.id) >= own.roleAtMs
-  return awaitsEpoch && nowMs - own.roleAtMs < budgets.joinMs && !hasHadFault
+  return awaitsEpoch && nowMs - own.roleAtMs < joinMs && !hasHadFault
 }
 
 /** Returns whether a reconfiguration has removed a learner's leader, or changed the learner's role (RECFG-5). */
@@ -128,7 +129,7 @@ const canStepDown = (context: Context, step: ObservedStep): boolean => {
     if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true
   if (before.service.kind === 'Leader') return !hasSyncedQuorum(context, own) || isCounterExhausted(step)
   // From here on, the leader is not established yet.
-  if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, context.budgets.initMs)
+  if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, step.own.budgets.initMs)
   return isVoter(before, event.from) && reportsLaterHistory(step)
 }
 
@@ -143,13 +144,13 @@ const canDrop = (context: Context, step: ObservedStep, id: ServerId): boolean =>
   const { info } = learner
   if (learner.syncedAtMs < Infinity)
     return (
-      hasTimedOut(context, step, learner.receivedAtMs, context.budgets.syncMs) ||
+      hasTimedOut(context, step, learner.receivedAtMs, step.own.budgets.syncMs) ||
       (info.role === 'participant' && learner.lateChecks >= 2)
     )
   const { acceptedEpoch } = step.before.peer
   // The learner exceeds initLimit (LIVE-2), or has a later epoch (EDGE-2) or history.
   return (
-    hasTimedOut(context, step, learner.openedAtMs, context.budgets.initMs) ||
+    hasTimedOut(context, step, learner.openedAtMs, step.own.budgets.initMs) ||
     info.acceptedEpoch > acceptedEpoch ||
     reportsLaterHistory(step)
   )

@@ -99,6 +99,7 @@ const WORKLOAD: readonly Command['kind'][] = [
   'drop',
   'storm',
   'restart',
+  'setTimeouts',
 ]
 
 const extendFault = (part: Part, untilMs: number): void => {

@@ -12,7 +12,7 @@ import type { WorldHooks } from '../../world/world-hooks.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
 import { budgetsOf } from './budgets.js'
-import type { BudgetHost, Context } from './context.js'
+import { type BudgetHost, type Context, longestAmongRunning } from './context.js'
 import { checkDeadlines } from './deadlines.js'
 import { checkDepartures, checkLeftovers, isCounterExhausted } from './departures.js'
 import { makeHealth } from './health.js'
@@ -38,8 +38,7 @@ interface MonitorState extends Context {
 /** Creates the budget monitor for one run. */
 export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
   const health = makeHealth(host)
-  const budgets = budgetsOf(host.options)
-  const state: MonitorState = { ...host, budgets, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
+  const state: MonitorState = { ...host, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
   return {
     beforeCommand: (command) => beforeCommand(state, command),
     beforeEffect: (id, effect) => {
@@ -47,7 +46,7 @@ export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
         host.report('LIVENESS', `server ${id} stops itself: ${effect.reason}`)
     },
     stepped: ({ id, config, event, before, after, effects }) => {
-      const own = state.activities.get(id) ?? makeActivity(id, before)
+      const own = state.activities.get(id) ?? makeActivity(id, before, budgetsOf(host.nodeOf(id) ?? host.options))
       state.activities.set(id, own)
       checkStep(state, { own, nowMs: host.nowMs(), event, before, after, effects }, config)
     },
@@ -72,7 +71,7 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
   const { own, event, before, after, nowMs } = step
   checkDeadlines(state, own)
   // The next five checks need a record that includes the step's event but not yet its outcome.
-  recordEvent(state.budgets, step)
+  recordEvent(step)
   checkDepartures(state, step)
   checkTimeouts(state, step)
   checkVoting(state, step)
@@ -89,6 +88,6 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
 /** Returns whether a recent fault may still cause a timeout, or a healthy member does not serve yet. */
 const isRecovering = (context: Context): boolean => {
   const healthySinceMs = context.health.all()
-  if (healthySinceMs > context.nowMs() - context.budgets.leaveMs) return true
+  if (healthySinceMs > context.nowMs() - longestAmongRunning(context, 'leaveMs')) return true
   return (healthyGroup(context)?.waiting.length ?? 0) > 0
 }

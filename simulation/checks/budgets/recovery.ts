@@ -1,7 +1,8 @@
 /** Checks that all members of a healthy quorum start serving within a bounded time and number of epochs (LIVE-1). */
 import type { Activity, ObservedStep } from './activity.js'
+import { RECOVERY_EPOCHS } from './budgets.js'
 import type { Context } from './context.js'
-import { isQuorum, isVoter, votersIn } from './context.js'
+import { isQuorum, isVoter, longestAmongRunning, votersIn } from './context.js'
 import { cutsBetween } from '../../world/network/links.js'
 
 /**
@@ -69,11 +70,11 @@ const canJoin = ({ id, server }: Activity, { server: leader }: Activity): boolea
  * `epochsAtMs` lists the times at which leaders were established.
  */
 export const checkRecovery = (context: Context, disturbedAtMs: number, epochsAtMs: readonly number[]): void => {
-  const { budgets } = context
+  const recoveryMs = longestAmongRunning(context, 'recoveryMs')
   const isOverBudget = (sinceMs: number): { readonly time: boolean; readonly epochs: boolean } => ({
-    time: context.nowMs() - sinceMs > budgets.recoveryMs,
+    time: context.nowMs() - sinceMs > recoveryMs,
     // More than N epochs began after `sinceMs` if the (N + 1)-th latest one did.
-    epochs: (epochsAtMs.at(-1 - budgets.recoveryEpochs) ?? 0) > sinceMs,
+    epochs: (epochsAtMs.at(-1 - RECOVERY_EPOCHS) ?? 0) > sinceMs,
   })
   // Finding the group is expensive, so skip it while both budgets hold since the last fault.
   const group = Object.values(isOverBudget(disturbedAtMs)).includes(true) ? healthyGroup(context) : undefined
@@ -82,13 +83,13 @@ export const checkRecovery = (context: Context, disturbedAtMs: number, epochsAtM
   if (epochs)
     context.report(
       'LIVE-1',
-      `a healthy quorum has established more than ${budgets.recoveryEpochs} epochs since the last fault`,
+      `a healthy quorum has established more than ${RECOVERY_EPOCHS} epochs since the last fault`,
     )
   if (time)
     for (const { id } of group.waiting)
       context.report(
         'LIVE-1',
-        `server ${id} is still not serving, although a quorum has been healthy for ${budgets.recoveryMs} ms`,
+        `server ${id} is still not serving, although a quorum has been healthy for ${recoveryMs} ms`,
       )
 }
 

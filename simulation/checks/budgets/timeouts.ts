@@ -50,7 +50,7 @@ const timeouts: Readonly<Record<TimerName, Timeout>> = {
  * Checks that every timer that the server's role needs is running after a step, and is set to the right duration. Skips
  * steps that cannot have changed which timers are needed.
  */
-export const checkTimeouts = ({ budgets, nodeOf, report }: Context, step: ObservedStep): void => {
+export const checkTimeouts = ({ nodeOf, report }: Context, step: ObservedStep): void => {
   const { own, event, before, after, effects } = step
   const timerEffects = effects.filter((effect) => 'timer' in effect)
   const isRoutine = event.kind !== 'TimerFired' && event.kind !== 'Disconnected' && before.service === after.service
@@ -58,7 +58,7 @@ export const checkTimeouts = ({ budgets, nodeOf, report }: Context, step: Observ
   const running = nodeOf(own.id)?.timers.running() ?? []
   for (const name of timerNames) {
     const { clause, isNeeded } = timeouts[name]
-    const ms = timeouts[name].ms?.(budgets)
+    const ms = timeouts[name].ms?.(own.budgets)
     if (isNeeded(after.peer.role, step) && !running.some(({ timer }) => timer === name))
       report(clause, `server ${own.id} is waiting but has not set the timer ${name}`)
     for (const change of timerEffects)

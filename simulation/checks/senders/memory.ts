@@ -10,6 +10,7 @@ import type { Connection } from '../../../src/server/state.js'
 import type { SessionId } from '../../../src/service/session.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import type { WorldStep } from '../../world/world-hooks.js'
+import { KnownTerms } from '../terms.js'
 
 /** What a leader has exchanged with one learner since its last NEWLEADER. Times are on the leader's monotonic clock. */
 export class LearnerRecord {
@@ -42,6 +43,7 @@ export class SenderMemory {
   readonly active = new Set<SessionId>()
   /** The timeouts that each session has had on this server's connections. */
   readonly timeoutsMs = new Map<SessionId, ReadonlySet<number>>()
+  readonly terms = new KnownTerms()
   private readonly votes = new Set<string>()
 
   hasReceived(vote: Vote): boolean {
@@ -52,6 +54,7 @@ export class SenderMemory {
   receive(step: WorldStep): void {
     const { after, before, clauses, event, now } = step
     if (after.service !== before.service) this.active.clear()
+    this.terms.observe(step)
     this.receiveFromClient(step)
     if (event.kind === 'TimerFired' && event.timer === 'session.expiry') this.recordExpiries(step)
     if (event.kind === 'Received' && event.side === 'learner')

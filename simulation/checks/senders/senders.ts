@@ -4,22 +4,25 @@ import type { ServerEffect } from '../../../src/server/effect.js'
 import { showValue } from '../../world/differences.js'
 import type { VotingOptions } from '../../world/options.js'
 import type { Report, WorldHooks } from '../../world/world-hooks.js'
+import { LiveTerms } from '../terms.js'
 import type { Fields, Rule, Sender } from './fields.js'
-import { FORWARDED, GRANT, LEADER_PING, LEARNER_PING, NOTIFICATION, PACKETS, TOUCH } from './fields.js'
+import { FORWARDED, GRANT, LEADER_PING, LEARNER_PING, NOTIFICATION, PACKETS, TERMS, TOUCH } from './fields.js'
 import { SenderMemory } from './memory.js'
 
 /** Returns the hooks that check every message of every server. */
 export const checkSenders = (_options: VotingOptions, report: Report): WorldHooks => {
   const memories = new Map<ServerId, SenderMemory>()
+  const liveTerms = new LiveTerms()
   return {
     beforeEffects: (step) => {
       if (step.event.kind === 'Started') memories.set(step.id, new SenderMemory())
       const memory = memories.get(step.id)
       if (memory === undefined) return
       memory.receive(step)
+      liveTerms.observe(step, memory.terms.servedMs)
       for (const effect of step.effects) {
         if (effect.kind !== 'Notify' && effect.kind !== 'Send') continue
-        checkMessage(effect, { to: effect.to, memory, ...step }, report)
+        checkMessage(effect, { to: effect.to, liveTerms, memory, ...step }, report)
         if (effect.kind === 'Send') memory.send(step, effect.to, effect.packet)
       }
     },
@@ -46,6 +49,7 @@ const checkMessage = (effect: Message, sender: Sender, report: Report): void => 
   }
   // The compiler cannot tell that the row has the type of this packet, so this call omits the type.
   check<object>(packet.type, PACKETS[packet.type], packet)
+  if (packet.type === 'NEWLEADER' && packet.terms !== undefined) check('NEWLEADER', TERMS, packet.terms)
   if (packet.type === 'REQUEST') check('a request', FORWARDED, packet.request)
   // A SYNC has no fields. The learner takes it for the response to its oldest sync.
   if (packet.type === 'SYNC' && (sender.memory.learners.get(sender.to)?.syncs ?? 0) === 0)

@@ -55,6 +55,21 @@ const hasCurrentLines = ({ ensemble, server, view }: Subject): boolean => {
   return isListed(ensemble.membership, membersIn(textOf(server, dynamicFileIn(zooCfg) ?? ZOO_CFG)))
 }
 
+/**
+ * A report expects no response, so a server does not replace a link that a firewall has forgotten. The reports then wait
+ * for the next election or for TCP to give up, which takes longer than this check.
+ */
+const hasCurrentFloors = ({ ensemble, server }: Subject): boolean => {
+  const voters = ensemble.voters()
+  const isReporting = (other: Server): boolean =>
+    other !== server && other.machine.node.linkTo(server.machine.node).idleLimitMs === Infinity
+  const isKnown = (other: Server): boolean =>
+    isStored(other, ({ committed }) =>
+      isStored(server, ({ floors }) => !Zxids.isBefore(floors?.get(other.id) ?? Zxids.ZERO, committed)),
+    )
+  return !voters.includes(server) || voters.filter(isReporting).every(isKnown)
+}
+
 const peersOf = ({ ensemble, view }: Subject): readonly Server[] =>
   ensemble.select(view.failoverPaths.map(({ server }) => server))
 
@@ -64,6 +79,7 @@ const TASKS: Readonly<Record<string, (subject: Subject) => boolean>> = {
     const applied = view.state.database.lastProcessed
     return applied.counter === 0 || isStored(server, ({ committed }) => !Zxids.isBefore(committed, applied))
   },
+  'store the last commits of the other voters': hasCurrentFloors,
   "copy its epochs to ZooKeeper's files": ({ server }) =>
     isStored(server, (stored) => EPOCH_FILES.every((name) => textOf(server, dataFile(name)) === `${stored[name]}`)),
   'bring its server lines up to date': hasCurrentLines,

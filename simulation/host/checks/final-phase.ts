@@ -10,6 +10,7 @@ import { errorCode } from '../../../src/service/error.js'
 import { pluralize } from '../../../src/text/quantities.js'
 import type { Network } from '../../../src/host/host.js'
 import { cutsBetween } from '../../world/network/links.js'
+import { syncLimitMsOf } from '../../world/timeouts.js'
 import { shuffle } from '../../world/random.js'
 import { Client, create, EPHEMERAL } from '../clients/clients.js'
 import { checkCounters } from './counters.js'
@@ -30,7 +31,7 @@ export const FIREWALL_IDLE_MS = 10_000
 /** An idle period outlasts a firewall's memory, the longest generated lease, and the rate limits of the election port. */
 const IDLE_MS = FIREWALL_IDLE_MS + 3000
 
-/** A slow fsync takes this share of syncLimit. That is 3 s with the timeouts of ZooKeeper's sample zoo.cfg. */
+/** A slow fsync takes this share of the shortest syncLimit. That is 3 s with the timeouts of ZooKeeper's sample zoo.cfg. */
 const SLOW_SYNC_SHARE = 0.3
 /** The share until the failover, if tiny limits apply. Their back-pressure makes heartbeats wait for several fsyncs. */
 const THROTTLED_SYNC_SHARE = 1 / 20
@@ -92,7 +93,7 @@ export class FinalPhase {
     const needsRoom = isThrottled(ensemble) || (conditions.hasNarrowLinks === true && wouldLag(ensemble))
     const share = needsRoom ? THROTTLED_SYNC_SHARE : SLOW_SYNC_SHARE
     for (const { machine } of ensemble.servers)
-      machine.syncMs = conditions.hasSlowDisks ? share * ensemble.syncLimitMs : usualMs
+      machine.syncMs = conditions.hasSlowDisks ? share * ensemble.shortestSyncLimitMs : usualMs
     if (conditions.hasSlowLinks) for (const link of ensemble.linksOf()) link.distanceMs = SLOW_LINK_MS
   }
 
@@ -133,7 +134,7 @@ export class FinalPhase {
     // A pause ends only by itself, and a fault may cause a timeout after it has ended.
     const isPaused = ({ machine }: Server): boolean => (machine.process?.pausedUntilMs ?? 0) > loop.nowMs
     await loop.waitFor(() => workload.writers === 0 && !ensemble.servers.some(isPaused), Infinity)
-    await loop.sleep(ensemble.syncLimitMs + ensemble.tickMs)
+    await loop.sleep(detectionMsOf(ensemble.servers))
     const missing = () => this.unhealedVoters().filter((each) => this.canEndEpoch(each))
     const elected = loop.waitFor(() => this.healedLeader() !== undefined || missing().length > 0, Infinity)
     await this.within(recoveryLimitMs(ensemble), 'NO-RECOVERY', 'the election among the healed servers', elected)
@@ -273,11 +274,11 @@ export class FinalPhase {
     const ids = showServers(survivors.map(({ id }) => id))
     ensemble.log.note('essential', `${STOPS[how]} leader ${leader.id}, and leave only ${ids} to vote`)
     if (conditions.hasSlowDisks)
-      for (const { machine } of survivors) machine.syncMs = SLOW_SYNC_SHARE * ensemble.syncLimitMs
+      for (const { machine } of survivors) machine.syncMs = SLOW_SYNC_SHARE * ensemble.shortestSyncLimitMs
     if (conditions.lacksDns) inject(ensemble, { kind: 'failDns' })
     for (const each of voters) if (each !== leader && !survivors.includes(each)) each.stop('kill')
     leader.stop(how === 'signal' ? undefined : how)
-    const detectionMs = how === 'powerCut' ? ensemble.syncLimitMs + ensemble.tickMs : 0
+    const detectionMs = how === 'powerCut' ? detectionMsOf(survivors) : 0
     const limitMs = detectionMs + ELECTION_MS + ROUNDS.failover * this.roundMs
     const recovered = ensemble.loop
       .waitFor(() => !leader.isRunning, Infinity)
@@ -293,6 +294,10 @@ interface Session {
   readonly path: string
 }
 
+/** Returns the time after which each of these servers has noticed a silent peer. */
+const detectionMsOf = (servers: readonly Server[]): number =>
+  Math.max(...servers.map(({ timeouts }) => syncLimitMsOf(timeouts) + timeouts.tickTimeMs))
+
 const isThrottled = ({ schedule }: Ensemble): boolean =>
   zooCfgOf(schedule)['globalOutstandingLimit'] !== undefined || schedule.limits !== undefined
 
@@ -302,7 +307,7 @@ const isThrottled = ({ schedule }: Ensemble): boolean =>
  * short syncLimit, that timeout spans many fsyncs.
  */
 const wouldLag = (ensemble: Ensemble): boolean =>
-  batchesOf(ensemble, LARGE_WRITES) > 2 && ensemble.syncLimitMs >= defaultTiming.minAckTimeoutMs
+  batchesOf(ensemble, LARGE_WRITES) > 2 && ensemble.shortestSyncLimitMs >= defaultTiming.minAckTimeoutMs
 
 /** Returns the number of batches into which the settings may split a burst. Each snapshot starts a new log. */
 const batchesOf = (ensemble: Ensemble, count: number): number => {

@@ -14,7 +14,7 @@ import { showAddress } from '../../../src/transport/address.js'
 import { inTurn, pick, shuffle } from '../../world/random.js'
 import { askingFor, RECONNECT_DELAY_MS } from './clients.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
-import { lockTimeoutsMsOf, minSessionTimeoutMsOf, PORTS } from '../ensemble/installation.js'
+import { lockTimeoutsMsOf, longestLockTimeoutMsOf, PORTS } from '../ensemble/installation.js'
 import { recoveryLimitMs } from '../ensemble/promises.js'
 
 const PATH = '/locks/job'
@@ -54,9 +54,8 @@ export class Contenders {
     private readonly ensemble: Ensemble,
     network: Network,
   ) {
-    const timeoutsMs = lockTimeoutsMsOf(ensemble.schedule)
-    this.network = askingFor(network, inTurn(timeoutsMs))
-    this.sessionTimeoutMs = Math.max(minSessionTimeoutMsOf(ensemble.schedule), ...timeoutsMs)
+    this.network = askingFor(network, inTurn(lockTimeoutsMsOf(ensemble.schedule)))
+    this.sessionTimeoutMs = longestLockTimeoutMsOf(ensemble.schedule)
   }
 
   start(): void {

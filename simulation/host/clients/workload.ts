@@ -168,7 +168,9 @@ export class Workload {
       ensemble
         .memberships()
         .some(({ voters }) => 2 * servers.filter(({ id }) => voters.includes(id)).length > voters.length)
-    const copies = ensemble.servers.filter(({ machine }) => machine.disk.hasDurably(stored))
+    const copies = ensemble.servers.filter(({ machine, newerDisk }) =>
+      [machine.disk, newerDisk].some((disk) => disk?.hasDurably(stored)),
+    )
     if (isMajority(copies)) return
     const isExcused = isMajority(ensemble.servers.filter((each) => each.isDamaged || copies.includes(each)))
     const what = `${showWrite([name, zxid])} is acknowledged before a majority has synced it`

@@ -6,7 +6,6 @@
  *   no longer counts as damaged (`Server.isDamaged`), another one may take its place.
  * - The loss of the end of the newest log, if neither the superblock nor a snapshot reveals it. A power cut leaves the
  *   same files, so recovery cannot know that it has lost an acknowledged write.
- * - An earlier copy of the server's own directory, because all its files are valid.
  * - Damage to a file under a temporary name, because a server may exit if it cannot rename the file. The temporary
  *   data files that a crash leaves behind are damaged on copies of the disk (contract/copies.ts).
  * - Changes to the configuration that an operator could have intended, such as one missing `server.N` line without
@@ -36,22 +35,25 @@ import type { Server } from './server.js'
 
 const NEWLINE = 10
 
-/** Returns whether the damaged servers, and `others`, are a minority of the voters. */
-export const isMinority = ({ servers }: Ensemble, { voters }: Membership, others: readonly ServerId[] = []): boolean =>
-  2 * servers.filter(({ id, isDamaged }) => (isDamaged || others.includes(id)) && voters.includes(id)).length <
-  voters.length
+/** Returns whether the damaged and reverted servers, and `others`, are a minority of the voters. */
+export const isMinority = (
+  { servers }: Ensemble,
+  { voters }: Membership,
+  others: readonly ServerId[] = [],
+): boolean => {
+  const lost = servers.filter(
+    ({ id, isDamaged, newerDisk }) => isDamaged || newerDisk !== undefined || others.includes(id),
+  )
+  return 2 * lost.filter(({ id }) => voters.includes(id)).length < voters.length
+}
 
 /** Returns the reason why the promise does not cover damage to this server now, if there is one. */
 export const excuseForServer = (ensemble: Ensemble, { id }: Server): Excuse | undefined =>
   ensemble.memberships().every((each) => isMinority(ensemble, each, [id])) ? undefined : 'damagedMajority'
 
 /** Returns the reason why the promise does not cover a new directory for this server, if there is one. */
-export const excuseForReplacement = (server: Server, peer?: Server): Excuse | undefined => {
-  if (server.lostConfiguration.size > 0) return 'changedConfiguration'
-  const copy = peer && superblockOf(peer.machine.disk)
-  // The peer may still have a copy of this server's data.
-  return copy?.identity.server === server.id ? 'rolledBack' : undefined
-}
+export const excuseForReplacement = (server: Server): Excuse | undefined =>
+  server.lostConfiguration.size > 0 ? 'changedConfiguration' : undefined
 
 /**
  * Returns the reason why the promise does not cover another ensemble's data now, if there is one.

@@ -2,6 +2,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Links } from '../../world/network/links.js'
 import { makeLinks, MAX_DELAY_MS } from '../../world/network/links.js'
+import { syncLimitMsOf } from '../../world/timeouts.js'
 import type { EventLoop } from '../system/event-loop.js'
 import type { Installation, Membership } from './installation.js'
 import { hostNameOf, install, membersOf, PORTS, zooCfgOf } from './installation.js'
@@ -25,9 +26,8 @@ export class Ensemble {
   readonly hooks: HostHooks[] = []
   /** True without reconfiguration. */
   readonly isStatic: boolean
-  /** The timeouts in zoo.cfg. The checkers do not rely on a server's translation of them. */
-  readonly tickMs: number
-  readonly syncLimitMs: number
+  /** True once a server has got other timeouts than those of the installation. */
+  hasChangedTimeouts = false
   /** The `ensembleId` in zoo.cfg. */
   id: string | undefined
   membership: Membership
@@ -53,16 +53,18 @@ export class Ensemble {
       admitsOnlyMembers: schedule.isGenerated === true,
     })
     this.loop = network.loop
-    const { reconfigEnabled, syncLimit, tickTime } = zooCfgOf(schedule)
-    this.isStatic = reconfigEnabled !== 'true'
-    this.tickMs = Number(tickTime)
-    this.syncLimitMs = Number(syncLimit) * this.tickMs
+    this.isStatic = zooCfgOf(schedule)['reconfigEnabled'] !== 'true'
     this.id = schedule.lacksId ? undefined : domain
     this.links = makeLinks(this.loop.random)
     this.membership = { voters: countTo(voters), observers: countTo(voters + observers).slice(voters) }
     this.servers = countTo(voters + observers + joiners).map(
       (id) => new Server(id, new Machine(network, hostNameOf(id, domain), hardwareOf(id)), this, patch),
     )
+  }
+
+  /** The shortest syncLimit of a member. Every link and disk must suffice for it. */
+  get shortestSyncLimitMs(): number {
+    return Math.min(...this.members().map(({ timeouts }) => syncLimitMsOf(timeouts)))
   }
 
   /** Returns the servers with these ids. Unknown ids are ignored, because shrinking can remove a server. */

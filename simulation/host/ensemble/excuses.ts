@@ -13,8 +13,6 @@ export const excuses = {
   unrecordedEndOfCopy: 'docs/data-directory.md',
   /** A directory looks like Apache ZooKeeper's after losing the superblock and every snapshot that the server wrote. */
   repeatedImport: 'docs/data-directory.md',
-  /** No server can detect a disk that was rolled back. */
-  rolledBack: 'docs/data-directory.md',
   /** A server that has not stored the id yet accepts the data of any ensemble. */
   noHistoryId: 'docs/data-directory.md',
   /**
@@ -60,6 +58,12 @@ export const excuses = {
   damagedHistory: 'docs/operate.md',
   /** Files accumulate between two purges. */
   noPurge: 'docs/operate.md',
+
+  // --- The votes of a reverted disk. Each of these ends the run, because writes may then be lost.
+  /** No reachable voter knows a floor above the end of the reverted history. */
+  unknownFloor: 'docs/data-directory.md',
+  /** The outdated servers leave no quorum, so all of them vote. */
+  outdatedMajority: 'docs/data-directory.md',
 
   // --- Lost connections
   /** If a file is damaged or purged during the transfer, the leader closes the connection. */

@@ -17,8 +17,8 @@ type MachineCommand = Extract<HostCommand, { readonly kind: MachineKind }>
 const AFTER_TIMER_MS = 0.001
 
 /** Returns the bytes per second that docs/operate.md requires of a link. */
-export const leastBandwidth = ({ syncLimitMs }: Ensemble): number =>
-  (MAX_WRITE_BYTES + limits.unpacedBytes) / (syncLimitMs / 6000)
+export const leastBandwidth = ({ shortestSyncLimitMs }: Ensemble): number =>
+  (MAX_WRITE_BYTES + limits.unpacedBytes) / (shortestSyncLimitMs / 6000)
 
 /** Executes a command on the network or on a machine. */
 export const inject = (

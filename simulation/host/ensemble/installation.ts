@@ -6,6 +6,7 @@ import type { Configuration, Member, ServerId } from '../../../src/core/configur
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import { secret } from '../../../src/service/secret.js'
 import { VERSION_DIRECTORY } from '../../../src/storage/names.js'
+import type { Timeouts } from '../../world/timeouts.js'
 import type { Machine } from '../system/machine.js'
 import type { HostSchedule } from '../schedule/schedule.js'
 
@@ -92,15 +93,60 @@ export const zooCfgOf = (schedule: Pick<HostSchedule, 'settings'>): Readonly<Rec
   return Object.fromEntries(withoutEmpty(valuesOf(schedule, base)))
 }
 
-/** Returns the shortest session timeout that the servers grant. */
-export const minSessionTimeoutMsOf = (schedule: Pick<HostSchedule, 'settings'>): number => {
-  const { minSessionTimeout, tickTime } = zooCfgOf(schedule)
-  return Number(minSessionTimeout ?? 2 * Number(tickTime))
+const timeoutsFrom = (valueOf: (key: string) => string | undefined): Timeouts => ({
+  tickTimeMs: Number(valueOf('tickTime')),
+  initLimit: Number(valueOf('initLimit')),
+  syncLimit: Number(valueOf('syncLimit')),
+})
+
+/** Returns the timeouts with which every server is installed. */
+export const firstTimeoutsOf = (schedule: Pick<HostSchedule, 'settings'>): Timeouts => {
+  const zooCfg = zooCfgOf(schedule)
+  return timeoutsFrom((key) => zooCfg[key])
 }
+
+/** Returns all timeouts that a server can have in the run. */
+export const allTimeoutsOf = (schedule: HostSchedule): readonly Timeouts[] => [
+  firstTimeoutsOf(schedule),
+  ...schedule.commands.flatMap((command) => (command.kind === 'setTimeouts' ? [command.timeouts] : [])),
+]
+
+const readZooCfg = ({ disk }: Machine): string => new TextDecoder().decode(disk.read(ZOO_CFG))
+
+const lineWith = (key: string): RegExp => new RegExp(`^${key}=(\\d+)$`, 'm')
+
+/** Returns the timeouts in a machine's zoo.cfg, or undefined if it lacks one. */
+export const readTimeouts = (machine: Machine): Timeouts | undefined => {
+  const text = readZooCfg(machine)
+  const timeouts = timeoutsFrom((key) => lineWith(key).exec(text)?.[1])
+  return Object.values(timeouts).some(Number.isNaN) ? undefined : timeouts
+}
+
+/** Replaces the timeouts in a machine's zoo.cfg. */
+export const writeTimeouts = (machine: Machine, { tickTimeMs: tickTime, ...limits }: Timeouts): void => {
+  const edited = Object.entries({ tickTime, ...limits }).reduce(
+    (text, [key, value]) => text.replace(lineWith(key), `${key}=${value}`),
+    readZooCfg(machine),
+  )
+  machine.disk.put(ZOO_CFG, new TextEncoder().encode(edited))
+}
+
+/** Returns each `minSessionTimeout` that a server can have in the run. By default, it depends on the server's tick. */
+const minSessionTimeoutsMsOf = (schedule: HostSchedule): readonly number[] => {
+  const { minSessionTimeout } = zooCfgOf(schedule)
+  return allTimeoutsOf(schedule).map(({ tickTimeMs }) => Number(minSessionTimeout ?? 2 * tickTimeMs))
+}
+
+/** Returns the shortest session timeout that any server grants. */
+export const minSessionTimeoutMsOf = (schedule: HostSchedule): number => Math.min(...minSessionTimeoutsMsOf(schedule))
 
 /** Returns the session timeouts that the clients with locks ask for. */
 export const lockTimeoutsMsOf = (schedule: HostSchedule): readonly number[] =>
   schedule.sessionTimeoutsMs ?? [minSessionTimeoutMsOf(schedule)]
+
+/** Returns the longest session timeout that such a client can get. */
+export const longestLockTimeoutMsOf = (schedule: HostSchedule): number =>
+  Math.max(...minSessionTimeoutsMsOf(schedule), ...lockTimeoutsMsOf(schedule))
 
 /** The content of a server's hand-written configuration files. */
 export interface Installation extends Pick<HostSchedule, 'settings' | 'hasDynamicFile'> {

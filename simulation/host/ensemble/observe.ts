@@ -32,6 +32,9 @@ export interface HostHooks extends Pick<WorldHooks, 'beforeEffect' | 'stopped'> 
   readonly beforeEffects?: (step: HostStep) => void
   /** Called when the shell has executed an effect. */
   readonly afterEffect?: (id: ServerId, effect: ServerEffect) => void
+  /** Called when the fuzzer saves an image of a server's disk, and when it reverts the disk to the latest one. */
+  readonly imageSaved?: (id: ServerId) => void
+  readonly reverted?: (id: ServerId) => void
   /** Called when a process has dialled a socket, or has passed an accepted one to its server. */
   readonly opened?: (id: ServerId, socket: TcpSocket) => void
 }

@@ -4,13 +4,13 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { filesOf } from '../../../src/storage/names.js'
 import type { Ensemble } from './ensemble.js'
 import type { Excuse } from './excuses.js'
-import { isDataFile, zooCfgOf } from './installation.js'
+import { allTimeoutsOf, isDataFile, zooCfgOf } from './installation.js'
 import type { Server } from './server.js'
 
 /** Returns the members that are certain to count toward a quorum. There are none until all know the current members. */
 export const completeMembers = (ensemble: Ensemble): readonly Server[] =>
   ensemble.requested.length === 0 && ensemble.servedMembership === ensemble.membership
-    ? ensemble.members().filter(({ isDamaged }) => !isDamaged)
+    ? ensemble.members().filter(({ isDamaged, newerDisk }) => !isDamaged && newerDisk === undefined)
     : []
 
 /** Returns the running members, if they include a quorum of complete voters and all other faults have ended. */
@@ -24,10 +24,8 @@ export const serversThatMustServe = (ensemble: Ensemble): readonly Server[] => {
 }
 
 /** Returns the time that recovery may take: the backoff of TCP, and several attempts to synchronize. */
-export const recoveryLimitMs = ({ schedule }: Pick<Ensemble, 'schedule'>): number => {
-  const zooCfg = zooCfgOf(schedule)
-  return 120_000 + 3 * Number(zooCfg['tickTime']) * Number(zooCfg['initLimit'])
-}
+export const recoveryLimitMs = ({ schedule }: Pick<Ensemble, 'schedule'>): number =>
+  120_000 + 3 * Math.max(...allTimeoutsOf(schedule).map(({ initLimit, tickTimeMs }) => initLimit * tickTimeMs))
 
 /** With this `autopurge.purgeInterval`, a run can wait for a purge. */
 export const FREQUENT_PURGES = '2s'

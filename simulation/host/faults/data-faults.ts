@@ -6,6 +6,7 @@ import {
   excuseForReplacement,
   excuseForServer,
   replaceData,
+  superblockOf,
 } from '../ensemble/damage.js'
 import { Ensemble } from '../ensemble/ensemble.js'
 import type { Excuse } from '../ensemble/excuses.js'
@@ -42,8 +43,10 @@ export class DataFaults {
     if (command.kind === 'replaceData') {
       const [peer] = ensemble.select(command.peer === undefined ? [] : [command.peer])
       if (command.peer !== undefined && (peer === undefined || peer === server)) return undefined
+      // The peer may still have a copy of this server's own data. That is the fault of disk-images.ts.
+      if (peer !== undefined && superblockOf(peer.machine.disk)?.identity.server === server.id) return undefined
       if (command.isReinstalled && ensemble.requested.length > 0) return undefined
-      if (this.isExcused(excuseForReplacement(server, peer))) return undefined
+      if (this.isExcused(excuseForReplacement(server))) return undefined
       const { foreignEpoch } = command
       const [firstWrite] = this.workload.acknowledged.values()
       if (foreignEpoch !== undefined && this.isExcused(excuseForForeignData(ensemble, firstWrite))) return undefined

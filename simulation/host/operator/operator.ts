@@ -2,12 +2,22 @@
 import { configurationFrom } from '../../../src/service/configuration/text.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import type { Network } from '../../../src/host/host.js'
+import { areCompatible, type Timeouts } from '../../world/timeouts.js'
 import { Client } from '../clients/clients.js'
 import { isMinority, replaceData } from '../ensemble/damage.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
 import type { Excuse } from '../ensemble/excuses.js'
 import type { Membership } from '../ensemble/installation.js'
-import { ADMIN, isListed, membersOf, PORTS, serverLinesOf } from '../ensemble/installation.js'
+import {
+  ADMIN,
+  firstTimeoutsOf,
+  isListed,
+  membersOf,
+  PORTS,
+  readTimeouts,
+  serverLinesOf,
+  writeTimeouts,
+} from '../ensemble/installation.js'
 import type { HostHooks } from '../ensemble/observe.js'
 import type { HostCommand } from '../schedule/schedule.js'
 import type { Server } from '../ensemble/server.js'
@@ -74,6 +84,18 @@ export const awaitJoin = async (
   await new Promise<void>((resolve) => loop.schedule(loop.main, OPERATIONS_LIMIT_MS, (finish = resolve)))
   hooks.splice(hooks.indexOf(watcher), 1)
   server.machine.onOperation.delete(onOperation)
+}
+
+/** Edits the timeouts of a stopped server, unless they would not suit another one. Returns whether it has done so. */
+export const setTimeouts = (ensemble: Ensemble, server: Server, timeouts: Timeouts): boolean => {
+  // A runbook installs a server with the first timeouts again.
+  const others = [firstTimeoutsOf(ensemble.schedule), ...ensemble.servers.map((each) => each.timeouts)]
+  if (server.isRunning || server.needsOperator || readTimeouts(server.machine) === undefined) return false
+  if (!others.every((other) => areCompatible(other, timeouts))) return false
+  writeTimeouts(server.machine, timeouts)
+  server.timeouts = timeouts
+  ensemble.hasChangedTimeouts = true
+  return true
 }
 
 /** Returns whether the operator may request this membership now. */

@@ -9,7 +9,7 @@ import { Client, create, EPHEMERAL } from '../clients/clients.js'
 import { evidenceOf, replaceData } from '../ensemble/damage.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
 import { inject } from '../ensemble/inject.js'
-import { lockTimeoutsMsOf, minSessionTimeoutMsOf } from '../ensemble/installation.js'
+import { longestLockTimeoutMsOf } from '../ensemble/installation.js'
 import { recoveryLimitMs } from '../ensemble/promises.js'
 import type { Server } from '../ensemble/server.js'
 import type { Repetition } from '../schedule/schedule.js'
@@ -37,8 +37,7 @@ const BUSY_WRITES = 12
 const LOG_LAG_MS = 1000
 
 /** Waits until no client relies on a lock from before the servers stopped. */
-const outlastLocks = ({ loop, schedule }: Ensemble): Promise<void> =>
-  loop.sleep(Math.max(minSessionTimeoutMsOf(schedule), ...lockTimeoutsMsOf(schedule)))
+const outlastLocks = ({ loop, schedule }: Ensemble): Promise<void> => loop.sleep(longestLockTimeoutMsOf(schedule))
 
 const connect = ({ ensemble, network }: Task): Client =>
   new Client(network, { servers: ensemble.members(), sessionTimeoutMs: 40_000 })

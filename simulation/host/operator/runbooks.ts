@@ -202,6 +202,8 @@ export const isApplicable = (ensemble: Ensemble, { omits, runbook, server }: Ope
   if (runbook === 'unsafeEdit') return isStatic
   if (runbook === 'editVoters') return isStatic && (hasSpare || membership.voters.length > 3)
   if (runbook === 'replaceVoter') return isStatic && hasSpare
+  // Apache ZooKeeper stores no terms, so a later leader knows only its own timeouts (SESS-7.10).
+  if (runbook === 'migrate') return !ensemble.hasChangedTimeouts
   // A lock is a write that the power cut may lose.
   return runbook !== 'skipSync' || schedule.hasLocks !== true
 }

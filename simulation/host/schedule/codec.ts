@@ -2,7 +2,7 @@
 import * as t from 'io-ts'
 import { arrayOf, oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
 import { hostFaultGroups } from '../../world/faults.js'
-import { MAX_NUMBER, serverFaultFields, sessionTimeouts } from '../../world/scenario/command-codec.js'
+import { MAX_NUMBER, serverFaultFields, sessionTimeouts, timeouts } from '../../world/scenario/command-codec.js'
 import { smallLimits } from '../system/small-limits.js'
 import {
   type Colleague,
@@ -112,6 +112,9 @@ export const hostCommand = taggedUnion<HostCommand, 'kind'>('a command', 'kind',
   installElsewhere: {},
   settle: {},
   killLeader: {},
+  setTimeouts: { server, timeouts },
+  saveImage: { server },
+  revertDisk: { server },
   diverge: { server },
   flood: { server },
   advance: { ms: number },

@@ -35,6 +35,11 @@ export const faultsOf = (command: HostCommand): readonly AnyFault[] => {
       return ['pause']
     case 'failFile':
       return ['full']
+    case 'setTimeouts':
+      return ['otherTimeouts']
+    case 'saveImage':
+    case 'revertDisk':
+      return ['revertedDisk']
     case 'diverge':
       return ['divergence']
     case 'stop':

@@ -75,7 +75,7 @@ export const STEADY_SLOW_SYNC_MS = 50
 /** The commands that mean the same as in the world. */
 type NetworkFault = 'cut' | 'isolate' | 'partition' | 'slowLink' | 'heal' | 'reset'
 type MachineFault = 'pause' | 'slowDisk' | 'failDisk' | 'repair'
-type SharedCommand = Extract<Command, { readonly kind: 'advance' | NetworkFault | MachineFault }>
+type SharedCommand = Extract<Command, { readonly kind: 'advance' | 'setTimeouts' | NetworkFault | MachineFault }>
 
 export type HostCommand =
   | SharedCommand
@@ -144,6 +144,10 @@ export type HostCommand =
   | { readonly kind: 'setMembers'; readonly voters: readonly ServerId[]; readonly observers: readonly ServerId[] }
   /** Damages files. A running server is killed first, unless the damage is live. */
   | { readonly kind: 'damage'; readonly server: ServerId; readonly files: readonly Damage[]; readonly isLive?: true }
+  /** Saves an image of a server's disk, as a power cut would leave it now. The server continues undisturbed. */
+  | { readonly kind: 'saveImage'; readonly server: ServerId }
+  /** Cuts the power of a server, and replaces its whole disk with its latest image. */
+  | { readonly kind: 'revertDisk'; readonly server: ServerId }
   /** Kills a server and wipes its data, or installs that of a `peer`, or of an ensemble that has reached `foreignEpoch`. */
   | {
       readonly kind: 'replaceData'

@@ -90,6 +90,10 @@ export const showHostCommand = (command: HostCommand): string => {
       return 'end all faults, and wait until every member serves'
     case 'killLeader':
       return 'kill the leader'
+    case 'saveImage':
+      return `save an image of the disk of server ${command.server}`
+    case 'revertDisk':
+      return `cut the power of server ${command.server}, and revert its disk to the image`
     case 'damage':
       return `damage files of server ${command.server}`
     case 'replaceData':

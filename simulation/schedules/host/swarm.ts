@@ -46,7 +46,7 @@ const DAMAGE_THEME_PERCENT = 50
 /** The chance that a schedule has a fault, in percent. */
 const PERCENT = { common: 85, favored: 50, besideDamage: 25, otherDamage: 8 }
 /** A list of at most this many faults is the user's own selection. */
-const SHORT_LIST = 10
+export const SHORT_LIST = 10
 /** On average, a schedule has at least this many faults of a short list. */
 const FAULTS_OF_SHORT_LIST = 4
 

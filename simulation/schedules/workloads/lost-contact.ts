@@ -11,8 +11,8 @@ import type { WorldOptions } from '../../world/options.js'
 import { isReconfigurable, serversOf, votersOf, worldTimingOf } from '../../world/options.js'
 import { between } from '../combinators.js'
 import type { Episode, Participants, Steps, Workload } from '../episodes.js'
-import { append, cut, either, episodes, heal, isolate, maybe, moveClient, repeat, request } from '../episodes.js'
-import { reset, slowDisk, using, wait, withKnownLeader } from '../episodes.js'
+import { append, crash, cut, either, episodes, heal, isolate, maybe, moveClient, repeat, request } from '../episodes.js'
+import { reset, restart, slowDisk, using, wait, withKnownLeader } from '../episodes.js'
 import { addVoter, removeServer } from './reconfigurations.js'
 
 interface Setting extends Participants {
@@ -80,6 +80,22 @@ const resumeBesideDeposedLeader = (setting: Setting): Steps => {
   ]
 }
 
+/** The followers restart while the leader's side keeps its leases. They may get other timeouts, and forget all but their disks. */
+const restartBesideDeposedLeader = (setting: Setting): Steps => {
+  const followers = votersOf(setting.options).filter((id) => id !== setting.server)
+  return [
+    onLeadersSide(setting, (seat) => lock(setting, seat)),
+    [{ kind: 'partition', group: followers }, followers.map((id) => crash(id)), followers.map(restart)],
+    // A second epoch begins before the leases of the first have lapsed.
+    maybe(
+      wait(300),
+      followers.map((id) => crash(id)),
+      followers.map(restart),
+    ),
+    [outlast(setting), recover(setting)],
+  ]
+}
+
 /** The holder's server stops reporting. It may first pause, and then answer the PINGs that have waited. */
 const loseLearner = (setting: Setting): Steps => {
   const { other, server, syncLimitMs } = setting
@@ -139,6 +155,9 @@ const workloadOf =
 
 /** Clients sync and resume their sessions beside a deposed leader. */
 export const deposedLeader = workloadOf(() => [syncBesideDeposedLeader, resumeBesideDeposedLeader])
+
+/** A holder's server has other timeouts than the leader that may expire its session. */
+export const otherTerms = workloadOf(() => [restartBesideDeposedLeader, loseLearner])
 
 /** Mixes all episodes that suit the world. One that is listed twice is taken more often. */
 export const lostContact = workloadOf((options) => [

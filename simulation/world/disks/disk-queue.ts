@@ -66,7 +66,7 @@ export const write = (queue: DiskQueue, operation: DiskWrite): void => {
 }
 
 /** Starts an fsync of all pending writes, unless one is in progress or no write is pending. */
-const startSync = (queue: DiskQueue): void => {
+export const startSync = (queue: DiskQueue): void => {
   const { disk, host } = queue
   const count = disk.pendingCount()
   if (queue.syncing !== undefined || count === 0) return

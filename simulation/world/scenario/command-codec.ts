@@ -8,6 +8,7 @@ import type { ClientAction, Command } from '../command.js'
 import { libraries, milestones, rawConnectModes } from '../command.js'
 import type { RawData, RawOperation, RawRequest } from '../raw-request.js'
 import { saslAttempts } from '../sasl-logins.js'
+import type { Timeouts } from '../timeouts.js'
 
 export const MAX_NUMBER = 0xffff_ffff
 const MAX_PATH = 1000
@@ -114,6 +115,13 @@ const rawRequest = taggedUnion<RawRequest, 'op'>('a request', 'op', {
   unimplemented: { opcode: int32 },
 })
 
+/** A shorter tick would be too close to the delays of healthy links and disks. */
+export const timeouts = record<Timeouts>('the timeouts of zoo.cfg', {
+  tickTimeMs: wholeNumber(200, 10_000),
+  initLimit: wholeNumber(5, 100),
+  syncLimit: wholeNumber(2, 100),
+})
+
 /** The fields of the commands that damage or repair a server or its links. */
 export const serverFaultFields = {
   crash: {
@@ -163,6 +171,7 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
     leaving: optional(servers),
     version: optional(oneOf('last', 'unknown')),
   },
+  setTimeouts: { server, timeouts },
   crashAtWrite: { server, write: number },
   ...serverFaultFields,
 })

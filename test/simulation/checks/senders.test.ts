@@ -91,6 +91,7 @@ describe.each<Part>([
   ["a learner's PING", { ...Fields.LEARNER_PING, grant: 'below' }, packet('PING', 'leader'), ['packet']],
   ['a grant', Fields.GRANT, packet('PING'), ['packet', 'grant']],
   ['an active session', Fields.TOUCH, packet('PING'), ['packet', 'touched', '0']],
+  ['the terms', Fields.TERMS, packet('NEWLEADER'), ['packet', 'terms']],
   ['a forwarded request', Fields.FORWARDED, packet('REQUEST'), ['packet', 'request']],
   ...Object.entries<Table>(Fields.PACKETS)
     .filter(([, fields]) => Object.values(fields).some(isObject))
@@ -106,6 +107,10 @@ describe.each<Part>([
 
 it('reports a PING to a synchronized learner without a grant', () => {
   expect(verdictOf((effect) => [updated(effect, ['packet', 'grant'], () => undefined)])).toBe('SESS-7')
+})
+
+it('reports NEWLEADER without terms', () => {
+  expect(verdictOf((effect) => [updated(effect, ['packet', 'terms'], () => undefined)])).toBe('SESS-7')
 })
 
 it('reports a SYNC that answers no request', () => {

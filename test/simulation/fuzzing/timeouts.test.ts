@@ -4,6 +4,7 @@ import { right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import { syncSituations, watchSyncs } from '../../../simulation/checks/sync-situations.js'
+import { termsOf } from '../../../simulation/checks/terms.js'
 import { lockTimeoutsMsOf, minSessionTimeoutMsOf, zooCfgOf } from '../../../simulation/host/ensemble/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
 import { hostSchedule } from '../../../simulation/host/schedule/codec.js'
@@ -15,6 +16,7 @@ import { parseScenario, renderScenario } from '../../../simulation/world/scenari
 import { sized } from '../../support/campaign.js'
 import { samples as generated } from '../../../simulation/schedules/combinators.js'
 import { cover } from '../../support/cover.js'
+import { below } from '../host/tampering.js'
 
 const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number): readonly A[] =>
   generated(arbitrary, 1).take(numRuns).toArray()
@@ -41,14 +43,19 @@ describe('the schedules of the world with other timeouts', () => {
     const classify = cover({
       ...{ syncAtDeposed: 10, resumeAtDeposed: 5, syncDuringReconfiguration: 10 },
       ...{ hasSampleTimeouts: 25, resumesWithOtherTimeout: 30 },
+      ...{ followsOtherTerms: 15, inheritsLongerTerms: 15 },
     })
     const reconfiguring = schedules(constraints).filter(({ options }) => options.reconfiguration === true)
     for (const { options, commands } of samples(fc.oneof(schedules(constraints), reconfiguring), sized(24, 100))) {
       const reached = { syncAtDeposed: false, resumeAtDeposed: false, syncDuringReconfiguration: false }
+      const terms = { followsOtherTerms: false, inheritsLongerTerms: false }
       const resumptions = new Map<bigint, Set<number>>()
       const monitor: Checker = () => ({
         beforeEffects: watchSyncs((situation) => (reached[situation] = true)),
-        stepped: ({ event }) => {
+        stepped: ({ config, event }) => {
+          const sent = event.kind === 'Received' && event.packet.type === 'NEWLEADER' ? event.packet.terms : undefined
+          terms.followsOtherTerms ||= sent !== undefined && sent.current.leaseMs < termsOf(config.core.timing).leaseMs
+          terms.inheritsLongerTerms ||= sent !== undefined && sent.current.leaseMs < sent.running.leaseMs
           if (event.kind !== 'ClientConnect' || event.request.sessionId === 0n) return
           const { sessionId, timeoutMs } = event.request
           resumptions.set(sessionId, new Set(resumptions.get(sessionId)).add(timeoutMs))
@@ -58,6 +65,7 @@ describe('the schedules of the world with other timeouts', () => {
       const { tickTimeMs, initLimit, syncLimit } = options.timeouts ?? expect.fail()
       classify({
         ...reached,
+        ...terms,
         hasSampleTimeouts: tickTimeMs === 2000 && initLimit === 10 && syncLimit === 5,
         resumesWithOtherTimeout: [...resumptions.values()].some(({ size }) => size > 1),
       })
@@ -79,6 +87,22 @@ describe('the schedules of whole servers', () => {
         hasLongSession: grantedMs.some((ms) => ms >= longMs),
       })
     }
+  })
+
+  it('edit only a stopped server, and only to timeouts that suit the others', { tags: 'gate' }, async () => {
+    const edit = (tickTimeMs: number) =>
+      ({ kind: 'setTimeouts', server: 1, timeouts: { tickTimeMs, initLimit: 10, syncLimit: 5 } }) as const
+    const commands = [edit(1000), { kind: 'stop', group: [1] }, edit(2000), edit(1000)] as const
+    const ticksMs = new Set<number>()
+    const patch = below(({ step }) => ({
+      step: (config, ...rest) => (ticksMs.add(config.tickTimeMs), step(config, ...rest)),
+    }))
+    const { report, violation } = await runHostSchedule(
+      { level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands },
+      patch,
+    )
+    expect(report.commands.map((text) => text.endsWith('(no effect)'))).toEqual([true, false, true, false])
+    expect([violation, [...ticksMs]]).toEqual([undefined, [500, 1000]])
   })
 
   it('reach deposed leaders and reconfigurations with syncs, without a violation', { tags: 'gate' }, async () => {

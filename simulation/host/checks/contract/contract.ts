@@ -1,7 +1,7 @@
 /**
  * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
  * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover elections, leases,
- * the fence, timers, clients and the ids in messages. spec/clauses/invariants.md describes all checks of this folder.
+ * the fence, old disks, timers, clients and the ids in messages. spec/clauses/invariants.md describes all checks of this folder.
  */
 import type { ServerId } from '../../../../src/core/configuration.js'
 import { checkElections, checkVotes } from '../../../checks/elections.js'
@@ -14,11 +14,13 @@ import { ConnectionCheck } from './connections.js'
 import type { Context } from './context.js'
 import { Copies } from './copies.js'
 import { FenceCheck } from './fence.js'
+import { FloorRecord } from './floors.js'
 import { IntroductionCheck } from './introductions.js'
 import { type Grants, LeaseCheck } from './leases.js'
 import { Logs } from './logs.js'
 import { NotificationCheck } from './notifications.js'
-import { newDisk } from './promised-disk.js'
+import { OldDiskCheck } from './old-disks.js'
+import { newDisk, type PromisedDisk } from './promised-disk.js'
 import { StepCheck } from './steps.js'
 import { StorageCheck } from './storage.js'
 import { SurvivorCheck } from './survivors.js'
@@ -30,7 +32,10 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
   const copies = new Copies(ensemble.schedule.seed)
   const inFlight: InFlight = new WeakMap()
   const grants: Grants = new Map()
-  const notifications = new NotificationCheck(ensemble)
+  const oldDisks = new OldDiskCheck(ensemble)
+  const notifications = new NotificationCheck(ensemble, (id) => of(id).find((each) => each instanceof FloorRecord))
+  /** What storage had promised when each image of a disk was saved. */
+  const images = new Map<ServerId, PromisedDisk | undefined>()
   const contextOf = (server: Server): Context => {
     const report = (clause: string, what: string): void => ensemble.log.report(clause, `server ${server.id} ${what}`)
     const context = { ensemble, logs, server, report, promised: newDisk(logs), knownDamages: 0 }
@@ -54,6 +59,8 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
       : [new StorageCheck(context, copies), new StepCheck(context), new ConnectionCheck(context, inFlight)]),
     // It reads the disk that `StorageCheck` has recorded at a start.
     survivors,
+    oldDisks,
+    new FloorRecord(context, oldDisks),
     notifications,
     ...elections,
   ]
@@ -72,6 +79,12 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
     stopped: (id) => {
       processes.delete(id)
       notifications.stopped(id)
+      oldDisks.stopped(id)
+    },
+    imageSaved: (id) => images.set(id, contexts.get(id)?.promised),
+    reverted: (id) => {
+      const context = contexts.get(id)
+      if (context !== undefined) context.promised = images.get(id) ?? context.promised
     },
   }
 }

@@ -1,15 +1,17 @@
 /**
  * Checks at each step that a server with a lease has had contact with a quorum within that lease, directly or through its
- * leader (SESS-7.1 to SESS-7.3). Clients would notice a wrong lease only if two locks happened to overlap.
+ * leader (SESS-7.1 to SESS-7.3). The leader's zoo.cfg says how long the lease lasts (SESS-7.10). Clients would notice a
+ * wrong lease only if two locks happened to overlap.
  */
 import type { Configuration, ServerId } from '../../../../src/core/configuration.js'
 import { votersOf } from '../../../../src/core/quorum.js'
 import type { Packet } from '../../../../src/server/packet.js'
+import { syncLimitMsOf } from '../../../world/timeouts.js'
 import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 import type { Context } from './context.js'
 
-/** For each PING with a grant, the latest start of a lease that the grant allows. The key names the PING. */
-export type Grants = Map<string, number>
+/** For each PING with a grant, the latest start and the duration of the lease that it allows. The key names the PING. */
+export type Grants = Map<string, { readonly fromMs: number; readonly durationMs: number }>
 
 /** The leader's clock is in the counter of a PING. */
 const keyOf = (leader: ServerId, learner: ServerId, stamp: number): string => `${leader} ${learner} ${stamp}`
@@ -20,6 +22,8 @@ const TOLERANCE_MS = 0.001
 export class LeaseCheck implements HostHooks {
   /** The latest time at which, as far as this process can know, a quorum followed it or its leader. */
   private contactMs = -Infinity
+  /** The duration of the lease in the last grant that this server has received. */
+  private grantedMs = 0
   /** The time at which this server last sent NEWLEADER to each learner. */
   private readonly offeredAtMs = new Map<ServerId, number>()
   /** The last complete round trip with each learner. */
@@ -46,13 +50,17 @@ export class LeaseCheck implements HostHooks {
     if (packet.type === 'NEWLEADER') this.offeredAtMs.set(to, nowMs)
     if (packet.type !== 'PING' || packet.grant === undefined) return
     const fromMs = Math.min(this.contactMs, this.roundTrips.get(to)?.endMs ?? -Infinity)
-    this.grants.set(keyOf(this.context.server.id, to, packet.zxid.counter), fromMs)
+    const { id, timeouts } = this.context.server
+    const durationMs = syncLimitMsOf(timeouts) + timeouts.tickTimeMs
+    this.grants.set(keyOf(id, to, packet.zxid.counter), { fromMs, durationMs })
   }
 
   private receiveGrant(leader: ServerId, packet: Packet): void {
     if (packet.type !== 'PING') return
-    const fromMs = this.grants.get(keyOf(leader, this.context.server.id, packet.zxid.counter))
-    this.contactMs = Math.max(this.contactMs, fromMs ?? -Infinity)
+    const grant = this.grants.get(keyOf(leader, this.context.server.id, packet.zxid.counter))
+    if (grant === undefined) return
+    this.contactMs = Math.max(this.contactMs, grant.fromMs)
+    this.grantedMs = grant.durationMs
   }
 
   /** A report repeats the leader's clock, with its epoch or a round (READ-2). The epoch 0 is unprompted (LIVE-3). */
@@ -73,8 +81,8 @@ export class LeaseCheck implements HostHooks {
   }
 
   private checkLease({ after, now }: HostStep): void {
-    const { ensemble, report } = this.context
-    const leaseMs = ensemble.syncLimitMs + (after.service.kind === 'Leader' ? 0 : ensemble.tickMs)
+    const { report, server } = this.context
+    const leaseMs = after.service.kind === 'Leader' ? syncLimitMsOf(server.timeouts) : this.grantedMs
     const reportAt = (what: string, atMs: number): void =>
       report(
         'SESS-7',
