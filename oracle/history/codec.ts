@@ -9,7 +9,7 @@ import {
   fromGuard,
   oneOf,
   optional,
-  readJson,
+  readJsonLine,
   record,
   taggedUnion,
   textUpTo,
@@ -27,7 +27,7 @@ import type {
 } from './event.js'
 
 /** Parses one line. Returns an error with the path of the invalid field instead of throwing. */
-export const readEvent = (line: string): Either<string, HistoryEvent> => readJson(historyEvent, line)
+export const readEvent = (line: string): Either<string, HistoryEvent> => readJsonLine(historyEvent, line)
 
 /** Serializes an event as one line of JSON, without a newline. */
 export const showEvent = (event: HistoryEvent): string => JSON.stringify(event)

@@ -1,5 +1,4 @@
 /** Encodes verdicts as JSON. The format is stable, and any breaking change must increase `format`. */
-import { plainLines } from '../../src/wire/plain-text.js'
 import type { Difference, Feature, NotChecked, ScenarioResult } from '../api/result.js'
 import type { CheckResult } from './results.js'
 
@@ -18,10 +17,10 @@ export interface RunInJson {
   readonly absent?: readonly string[]
 }
 
-/** Returns the report as one line of JSON. Escapes control characters, invisible characters and GitHub log commands. */
+/** Returns the report as one line of JSON. Escapes the commands of a GitHub log. */
 export const renderJson = (results: readonly CheckResult[], run: RunInJson = {}): string => {
   const report = { format: FORMAT, ...run, results: results.map(({ subject, verdict }) => ({ subject, verdict })) }
-  return plainLines(JSON.stringify(report, withoutMaps)).replaceAll('##[', '#\\u0023[')
+  return JSON.stringify(report, withoutMaps).replaceAll('##[', '#\\u0023[')
 }
 
 /** Stores the counts in an object, because JSON has no maps. */

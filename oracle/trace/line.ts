@@ -7,7 +7,7 @@ import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { arrayOf, optional, readJson, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { arrayOf, optional, readJsonLine, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
 
 export type TraceLine = TraceHeader | TraceEvent
 
@@ -64,7 +64,7 @@ export type TraceEventBody =
 type ZxidText = string
 
 /** Parses one trace line. Returns an error instead of throwing. */
-export const readLine = (text: string): Either<string, TraceLine> => readJson(traceLine, text)
+export const readLine = (text: string): Either<string, TraceLine> => readJsonLine(traceLine, text)
 
 /** Parses a zxid that {@link readLine} has validated. */
 export const readZxid = (text: ZxidText): Zxid => {

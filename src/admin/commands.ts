@@ -5,7 +5,7 @@
 import * as Sequences from '../core/sequence.js'
 import { toBigInt } from '../core/zxid.js'
 import { dataWatchCounts } from '../service/watch-listings.js'
-import { plainLines } from '../wire/plain-text.js'
+import { plainLines, plainValue } from '../wire/plain-text.js'
 import { divergenceOf, leaderJson, observersJson, votersJson, zabStateJson } from './ensemble.js'
 import type { Json, JsonObject } from './json.js'
 import { Decimal } from './json.js'
@@ -92,11 +92,11 @@ const resetCommand = (word: string, reset: 'resetConnections' | 'resetStatistics
 })
 
 const propertyLines = (properties: AdminView['configuration']): string =>
-  properties.map(([key, value]) => `${key}=${value}\n`).join('')
+  properties.map(([key, value]) => `${plainValue(`${key}=${value}`)}\n`).join('')
 
 /** Host names in the configuration are untrusted input, so control characters are escaped. */
 const configurationText = ({ configuration, membership }: AdminView): string =>
-  plainLines(propertyLines(configuration) + (membership === '' ? '' : `membership: \n${membership}`))
+  propertyLines(configuration) + (membership === '' ? '' : `membership: \n${plainLines(membership)}`)
 
 /** The keys of `conf` that the JSON form also has, in snake case. */
 const CONFIGURATION_KEYS = `clientPort dataDir dataLogDir tickTime maxClientCnxns minSessionTimeout maxSessionTimeout
@@ -128,7 +128,8 @@ const watchCountsText = ({ state }: AdminView): string => {
 }
 
 /** Returns the line of `srvr` that tells `zab status` why the server is not ready. Apache ZooKeeper has no such line. */
-const reasonLine = (reason: string | undefined): string => (reason === undefined ? '' : `Reason: ${reason}\n`)
+const reasonLine = (reason: string | undefined): string =>
+  reason === undefined ? '' : `Reason: ${plainValue(reason)}\n`
 
 const servingText = (view: AdminView): string =>
   headerText(view) + statisticsText(view) + reasonLine(divergenceOf(view))
@@ -183,7 +184,7 @@ export const COMMANDS: readonly AdminCommand[] = [
     description: 'Describe the process and the host. Java-specific values are `<NA>`.',
     audience: 'Anyone',
     json: (view) => Object.fromEntries(view.environment()),
-    word: ['envi', (server) => plainLines(`Environment:\n${propertyLines(server.view().environment())}`)],
+    word: ['envi', (server) => `Environment:\n${propertyLines(server.view().environment())}`],
   },
   {
     names: ['get_trace_mask', 'gtmk'],

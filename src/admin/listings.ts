@@ -12,11 +12,12 @@ import * as SortedMaps from '../service/sorted-map.js'
 import { REAPER } from '../service/stat.js'
 import { dataWatchesByConnection, dataWatchesByPath } from '../service/watch-listings.js'
 import { limits } from '../configuration/limits.js'
+import { plainValue } from '../wire/plain-text.js'
 import type { Field, Json, JsonObject } from './json.js'
 import { longArray, longObject } from './json.js'
 import type { AdminView, ConnectionView } from './view.js'
 
-/** Newline-terminated lines. An empty string is a unit of work that produced no output. */
+/** Newline-terminated lines, in which each path is escaped. An empty string is a unit of work that produced no output. */
 type Lines = Generator<string, void>
 
 /** `cons` shows the session of each connection, and `stat` only its traffic. */
@@ -102,7 +103,7 @@ export function* dumpLines(view: AdminView): Lines {
   for (const [id, { paths }] of SortedMaps.entries(database.ephemerals)) {
     if (id === REAPER) continue
     yield `${showSessionId(id)}:\n`
-    for (const [path] of SortedMaps.entries(paths)) yield `\t${path}\n`
+    for (const [path] of SortedMaps.entries(paths)) yield `\t${plainValue(path)}\n`
   }
   yield 'Connections dump:\n'
   yield* expiryLines(view, 'Connections Sets', view.connectionCount, expiringConnections(view), String)
@@ -201,7 +202,7 @@ export function* watchesByPath(view: AdminView): Generator<WatchGroup, void> {
 
 /** Yields the key of each nonempty group, followed by its members. */
 export function* watchLines(groups: Iterable<WatchGroup>): Lines {
-  const show = (item: SessionId | string): string => (typeof item === 'string' ? item : showSessionId(item))
+  const show = (item: SessionId | string): string => (typeof item === 'string' ? plainValue(item) : showSessionId(item))
   for (const [key, members] of groups) {
     let isFirst = true
     for (const member of members) {

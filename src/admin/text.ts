@@ -1,5 +1,4 @@
 /** Formats numbers as Apache ZooKeeper does, and splits long responses into chunks. */
-import { plainLines } from '../wire/plain-text.js'
 import { limits } from '../configuration/limits.js'
 import { pluralize } from '../text/quantities.js'
 
@@ -25,7 +24,7 @@ export function* inChunks(parts: Iterable<string>): Generator<string, void> {
 }
 
 /**
- * Returns the chunks of a listing, with control characters escaped. Lines beyond the size limit are dropped, but the
+ * Returns the chunks of a listing. Lines beyond the size limit are dropped, but the
  * closing text `end` is always written.
  */
 export function* listing(lines: Iterable<string>, end = '', header = ''): Generator<string, void> {
@@ -42,5 +41,5 @@ export function* listing(lines: Iterable<string>, end = '', header = ''): Genera
     yield (omitted === 0 ? '' : `(${pluralize(omitted, 'more line')} omitted: the response reached its size limit)\n`) +
       end
   }
-  for (const chunk of inChunks(bounded())) yield plainLines(chunk)
+  yield* inChunks(bounded())
 }

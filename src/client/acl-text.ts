@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right, traverseArray } from 'fp-ts/lib/Either.js'
 import type { Acl } from '../service/acl.js'
 import { permission } from '../service/acl.js'
-import { plainLine } from '../wire/plain-text.js'
+import { plainValue } from '../wire/plain-text.js'
 
 /** The permission letters, in output order. */
 const LETTERS: readonly (readonly [letter: string, permission: number])[] = [
@@ -48,7 +48,7 @@ export const findMaskedDigest = (acl: readonly Acl[]): string | undefined => {
   const masked = acl.find(({ id }) => id.scheme === 'digest' && id.id.endsWith(':x'))
   return (
     masked &&
-    `${plainLine(showAcl(masked), Infinity)} has a masked digest, and storing it would lock that user out. ` +
+    `${plainValue(showAcl(masked))} has a masked digest, and storing it would lock that user out. ` +
       'Read the original ACL with --auth, as the superuser or a user with the ADMIN permission'
   )
 }

@@ -1,6 +1,7 @@
 /**
- * Reads the TLS settings of a client file. Java's client takes every mistake in them for plaintext, and then sends its
- * password. Here a file gives plaintext only if it says `secure=false`, or if no line may be meant to ask for TLS.
+ * Reads a client's TLS settings from its file and from Java's options. Java's client takes every mistake in them for
+ * plaintext, and then sends its password. Here they give plaintext only if they say `secure=false`, or if no line may be
+ * meant to ask for TLS.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isRight, left, right } from 'fp-ts/lib/Either.js'
@@ -9,6 +10,7 @@ import type { ConfigurationError } from '../service/configuration/error.js'
 import type { Property, WrittenProperty } from '../service/configuration/properties.js'
 import { showErrors } from '../wire/json.js'
 import { quote } from './codecs.js'
+import { CLIENT_VARIABLE, type Setting } from './java-options.js'
 import { readKeys, ROWS } from './keys.js'
 import { tlsOf } from './settings.js'
 import type { TlsSettings } from './tls-settings.js'
@@ -26,20 +28,33 @@ export const CLIENT_KEYS = {
 
 const SECURE = CLIENT_KEYS.secure
 
-type Problem = Pick<ConfigurationError, 'key' | 'line' | 'reason' | 'remedy'>
+/** A line of the file, or a system property. */
+type Line = WrittenProperty & Setting
+
+type Problem = Pick<ConfigurationError, 'reason' | 'remedy'> & Omit<Setting, 'value'>
+
+const placeOf = ({ key, line, variable }: Setting): Omit<Setting, 'value'> => ({
+  key,
+  line,
+  ...(variable !== undefined && { variable }),
+})
 
 /**
  * Returns the TLS settings, or undefined for plaintext. An empty list of cipher suites stands for Node's defaults.
  *
- * @param lines all properties of the file, in their order
+ * @param written all properties of the file, in their order
  * @param locate resolves the path of a file that a line names
+ * @param options the system properties, which the file overrides
  */
 export const clientTlsOf = (
-  lines: readonly WrittenProperty[],
+  written: readonly WrittenProperty[],
   file: string,
   locate: (path: string) => string,
+  options: readonly Setting[] = [],
 ): Either<readonly ConfigurationError[], TlsSettings | undefined> => {
-  const fail = (problem: Problem) => left([{ kind: 'Invalid', file, ...problem } as const])
+  const fail = ({ variable, ...problem }: Problem) =>
+    left([{ kind: 'Invalid', file: variable ?? file, ...problem } as const])
+  const lines: readonly Line[] = [...tlsOptionsOf(options, written), ...written]
   const switches = lines.filter(({ key }) => key === SECURE)
   const last = switches.at(-1)
   if (last === undefined) {
@@ -54,8 +69,31 @@ export const clientTlsOf = (
   }
   const latest = new Map(lines.map((line) => [line.key, line]))
   const { problems, settings } = readSettings(latest, locate)
-  const problem = [...latest.values()].map(objectionTo).find((each) => each !== undefined) ?? problems[0]
+  const objectionable = [...latest.values()].find((line) => objectionTo(line) !== undefined)
+  const problem = objectionable === undefined ? problems[0] : objectionTo(objectionable)
   return problem === undefined ? right(settings) : fail(problem)
+}
+
+/** The properties that Java's client obeys in a TLS connection. */
+const JAVA_TLS =
+  /^(?:zookeeper\.ssl|javax\.net\.ssl|com\.sun\.net\.ssl|jdk\.tls)\.(?!server\.)|^java\.security\.properties$/
+
+/**
+ * Selects the system properties that concern the client's TLS. All variables but one also configure a server, so their
+ * stores do not show that the user wants TLS.
+ */
+const tlsOptionsOf = (options: readonly Setting[], written: readonly Property[]): readonly Line[] => {
+  const values = new Map([...options, ...written].map(({ key, value }) => [key, value]))
+  const isSecure = values.get(SECURE)?.toLowerCase() === 'true'
+  const isReplaced = (key: string): boolean =>
+    (['keyStore', 'trustStore'] as const).some(
+      (store) => key.startsWith(`javax.net.ssl.${store}`) && Boolean(values.get(CLIENT_KEYS[store])),
+    )
+  const isMeant = ({ key, variable }: Setting): boolean =>
+    variable === CLIENT_VARIABLE ? isAboutTls(key) : isLikeSwitch(key) || (isSecure && JAVA_TLS.test(key))
+  return options
+    .filter((option) => isMeant(option) && !(isSecure && isReplaced(option.key)))
+    .map((option) => ({ ...option, source: `${option.key}=${option.value}` }))
 }
 
 /** True for a line with `-D`, an invisible character in its key, or a line from another kind of file, such as a key. */
@@ -70,7 +108,9 @@ const MAX_TYPOS = 4
 
 /** True for the TLS keys of ZooKeeper, Kafka and Java in any case, and for a misspelled `client.secure`. */
 const isAboutTls = (key: string): boolean =>
-  /ssl|tls|secure|encrypt|(?:key|trust).?store|security\.protocol/i.test(key) ||
+  /ssl|tls|secure|encrypt|(?:key|trust).?store|security\.pro(?:tocol|perties)/i.test(key) || isLikeSwitch(key)
+
+const isLikeSwitch = (key: string): boolean =>
   leven(key.slice(-SWITCH_ENDING.length).toLowerCase(), SWITCH_ENDING) <= MAX_TYPOS
 
 const PREFIX = 'zookeeper.'
@@ -86,8 +126,8 @@ const HARMLESS = [
 ]
 
 /** Returns the problem of a line that would have no effect, in a file that enables TLS. */
-const objectionTo = (property: WrittenProperty): Problem | undefined => {
-  const { key, line, value } = property
+const objectionTo = (property: Line): Problem | undefined => {
+  const { key, value } = property
   if (isGarbled(property)) return garbled(property)
   const isKnown = key === SECURE || TLS_KEYS.includes(key)
   if (isKnown || !isAboutTls(key) || HARMLESS.some((each) => each.test(`${key}=${value.toLowerCase()}`)))
@@ -95,24 +135,28 @@ const objectionTo = (property: WrittenProperty): Problem | undefined => {
   const nearest = PREFIX + (nearestKey(key) ?? '')
   const remedy = TLS_KEYS.includes(nearest)
     ? `write ${nearest}`
-    : 'remove the line if you can do without it; docs/client.md lists the supported keys'
-  return { key, line, reason: 'this TLS key or its value is not supported, so the line would have no effect', remedy }
+    : 'remove it if you can do without it; docs/client.md lists the supported keys'
+  return {
+    ...placeOf(property),
+    reason: 'this TLS key or its value is not supported, so it would have no effect',
+    remedy,
+  }
 }
 
 /** Decodes the `ssl.*` keys as a server does, except that no default replaces an invalid value. */
-const readSettings = (latest: ReadonlyMap<string, Property>, locate: (path: string) => string) => {
+const readSettings = (latest: ReadonlyMap<string, Setting>, locate: (path: string) => string) => {
   const problems: Problem[] = []
   const { clientTls } = readKeys((name, { codec, fallback, remedy }, byDefault) => {
     const found = name.startsWith('ssl.') && !name.startsWith('ssl.quorum.') ? latest.get(PREFIX + name) : undefined
     if (found === undefined || found.value === '') return byDefault
-    const { key, line, value } = found
+    const { key, value } = found
     const decoded = codec.decode(/\.(?:location|passwordPath)$/.test(key) ? locate(value) : value)
     if (isRight(decoded)) return decoded.right
     // Java's lists may also name versions and cipher suites that we consider insecure. The others remain.
     const others = /^[\w., ]+$/.test(value) ? fallback?.(value, { key, byDefault: '' })?.value : undefined
     if (Array.isArray(others)) return others
     const advice = remedy?.({ key, byDefault: byDefault === undefined ? '' : codec.encode(byDefault) })
-    problems.push({ key, line, reason: showErrors(decoded.left), remedy: advice ?? ONE_VALUE })
+    problems.push({ ...placeOf(found), reason: showErrors(decoded.left), remedy: advice ?? ONE_VALUE })
     return byDefault
   })
   return { problems, settings: { ...tlsOf(clientTls), cipherSuites: clientTls.cipherSuites } }
@@ -120,31 +164,28 @@ const readSettings = (latest: ReadonlyMap<string, Property>, locate: (path: stri
 
 const ONE_VALUE = 'write one of these values, without quotation marks or a comment'
 
-const notBoolean = ({ key, line, value }: Property): Problem => ({
-  key,
-  line,
-  reason: `${quote(value)} is neither true nor false`,
+const notBoolean = (setting: Setting): Problem => ({
+  ...placeOf(setting),
+  reason: `${quote(setting.value)} is neither true nor false`,
   remedy: `for TLS, write ${SECURE}=true, without quotation marks or a comment`,
 })
 
-const overriding = ({ key, line }: Property, earlier: Property): Problem => ({
-  key,
-  line,
-  reason: `this line disables TLS, but line ${earlier.line} has another value`,
-  remedy: 'remove one of the two lines',
+const overriding = (setting: Setting, { line, variable }: Setting): Problem => ({
+  ...placeOf(setting),
+  reason: `this setting disables TLS, but ${variable ?? `line ${line}`} has another value`,
+  remedy: 'remove one of the two',
 })
 
-const unused = ({ key, line }: Property): Problem => ({
-  key,
-  line,
-  reason: `this line concerns TLS, but the connection would be plaintext, because no line sets ${SECURE}`,
-  remedy: `add the line ${SECURE}=true. To send everything in plaintext, passwords too, set it to false`,
+const unused = (setting: Setting): Problem => ({
+  ...placeOf(setting),
+  reason: `this setting concerns TLS, but the connection would be plaintext, because nothing sets ${SECURE}`,
+  remedy: `add ${setting.variable === undefined ? 'the line ' : '-D'}${SECURE}=true. To send everything in plaintext, passwords too, set it to false`,
 })
 
 /** The line may be a secret from a wrong file, so the problem has no key. */
-const garbled = ({ line }: Property): Problem => ({
+const garbled = (setting: Setting): Problem => ({
+  ...placeOf(setting),
   key: '',
-  line,
   reason: 'this line is not a setting of a client file',
   remedy: 'check that it is the right file. Write key=value, without -D, quotation marks or invisible characters',
 })

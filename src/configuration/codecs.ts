@@ -11,6 +11,7 @@ import { parseHost } from '../service/configuration/host.js'
 import type { Secret } from '../service/secret.js'
 import { secret } from '../service/secret.js'
 import { decodeWholeNumber, parseWholeNumber } from '../service/whole-number.js'
+import { shorten } from '../wire/json.js'
 
 /** A key and its default, as they would appear in zoo.cfg. */
 interface Line {
@@ -44,12 +45,8 @@ const codecOf = <A>(
     write,
   )
 
-/** The maximum number of characters of a value that a message quotes. */
-const MAX_QUOTE_LENGTH = 40
-
 /** Quotes a value for a message, and truncates a long one. */
-export const quote = (text: string): string =>
-  `"${text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}…` : text}"`
+export const quote = (text: string): string => `"${shorten(text)}"`
 
 /** Java's maximum int, 2^31 − 1. It also bounds session timeouts and timer delays. */
 export const MAX_INT = 0x7fffffff

@@ -88,7 +88,9 @@ export const zooCfgOf = (
     ZOO_SERVERS: environment['ZOO_SERVERS']?.trim().replace(BITNAMI_STANDALONE, ''),
   }
   // Each variable in `LISTS` holds whitespace-separated zoo.cfg lines, so a value must not contain whitespace.
-  const splitErrors = LISTS.flatMap((name) => splitValueErrors(name, valueOf(variables, name)))
+  const splitErrors = LISTS.flatMap((name) =>
+    [commentErrors, splitValueErrors].flatMap((errorsOf) => errorsOf(name, valueOf(variables, name))),
+  )
   if (splitErrors.length > 0) return left(splitErrors)
   const lines = linesOf(variables)
   const text = renderProperties(lines.map(({ key, value }) => [key, value]))
@@ -180,8 +182,29 @@ const entriesOf = (name: string, text: string): readonly Line[] =>
     return { name, key, value: word.slice(key.length + 1) }
   })
 
-const wordsOf = (text: string): readonly string[] => text.split(/\s+/).filter((word) => word !== '')
+/** A comment reaches from a word that starts with one of the marks of zoo.cfg to the end of the line. */
+const COMMENT = /(?<!\S)[#!][^\r\n]*/g
+
+const wordsOf = (text: string): readonly string[] => text.replaceAll(COMMENT, '').match(/\S+/g) ?? []
 const keyOf = (word: string): string => word.split('=', 1)[0] ?? ''
+
+/**
+ * The official image writes each word on its own line, so only the first word of a comment is one. It applies
+ * `# skipACL=yes`, and also the real setting that YAML has folded into the line of a comment. Only the author knows which.
+ */
+const commentErrors = (name: string, text: string): readonly ConfigurationError[] =>
+  (text.match(COMMENT) ?? [])
+    .flatMap((comment) => comment.split(/\s+/).slice(1))
+    .flatMap((word) => /^(\w[^=:]*)[=:]./.exec(word)?.[1] ?? [])
+    .filter((key) => !isUnknownKey(key))
+    .map((key) => ({ ...SETTING_IN_COMMENT, file: name, key }))
+
+const SETTING_IN_COMMENT = {
+  kind: 'Malformed',
+  line: 0,
+  reason: "this setting is within a comment, but Apache ZooKeeper's image would apply it",
+  remedy: 'to disable it, write # directly before it. To apply it, move it before the comment or to its own line',
+} as const
 
 /**
  * Detects a value that contains whitespace. The text after the whitespace would be parsed as another entry. The error

@@ -9,8 +9,8 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
-import type { Property } from '../service/configuration/properties.js'
-import { encodingErrorIn } from './text-file.js'
+import { MAX_SETTING_LENGTH, type Property, SETTING_TOO_LONG } from '../service/configuration/properties.js'
+import { countLineEnds, encodingErrorIn, excessLinesIn, MAX_LINES } from './text-file.js'
 
 export interface Section {
   readonly line: number
@@ -79,26 +79,40 @@ interface Token {
 const MARKS = ['{', '}', '=', ';'] as const
 
 /**
- * Matches whitespace or a comment, a string, a mark, a word, or a stray character.
+ * Matches whitespace or a comment, the start of a string, a mark, a word, or a stray character.
  *
  * Java begins a comment at any slash. Two such slashes are stray here: one within a value, as in `user_bob=a/b`, which
  * would shorten a password, and one at the end of a line, which would hide the next line.
  */
 const LEXEME =
-  /(?<ignored>\s+|\/\*[^]*?\*\/|(?:#|\/\/|(?<![^\s;{}"])\/[^*\r\n])[^\r\n]*)|"(?<string>(?:[^"\\\r\n]|\\[^])*)",?|[{}=;]|[^\s{}=;"'/,“”„‘’]+|(?<stray>[^])/gy
+  /(?<ignored>\s+|\/\*[^]*?\*\/|(?:#|\/\/|(?<![^\s;{}"])\/[^*\r\n])[^\r\n]*)|["{}=;]|[^\s{}=;"'/,“”„‘’]+|(?<stray>[^])/y
+
+/** The engine needs memory for each character, so this pattern never gets more text than a setting may have. */
+const STRING = /^"((?:[^"\\\r\n]|\\[^])*)(",?)?/
+
+/** This allows an option and a semicolon on every line. */
+const MAX_TOKENS = 4 * MAX_LINES
 
 /** Splits a file into tokens, without comments and whitespace. */
 const tokenize = (text: string, file: string): Either<ConfigurationError, readonly Token[]> => {
+  const excess = excessLinesIn(text, file)
+  if (excess !== undefined) return left(excess)
   const tokens: Token[] = []
-  let line = 1
-  for (const { 0: part, groups: { ignored, string, stray } = {} } of text.matchAll(LEXEME)) {
+  for (let at = 0, line = 1; at < text.length;) {
+    LEXEME.lastIndex = at
+    const { 0: lexeme = '', groups: { ignored, stray } = {} } = LEXEME.exec(text) ?? {}
+    const string = lexeme === '"' ? STRING.exec(text.slice(at, at + MAX_SETTING_LENGTH + 2)) : null
+    const [part, content, end] = string ?? [lexeme]
     if (ignored === undefined) {
-      const error = stray === undefined ? encodingErrorIn(part, { file, line }) : strayError(stray, file, line)
+      if (part.length > MAX_SETTING_LENGTH) return left({ ...SETTING_TOO_LONG, file, line })
+      if (stray !== undefined || (string !== null && end === undefined)) return left(strayError(lexeme, file, line))
+      const error = tokens.length < MAX_TOKENS ? encodingErrorIn(part, { file, line }) : tooManyTokens(file, line)
       if (error !== undefined) return left(error)
       const kind = MARKS.find((mark) => mark === part) ?? 'text'
-      tokens.push({ kind, text: string?.replaceAll(ESCAPE, unescape) ?? part, line })
+      tokens.push({ kind, text: content?.replaceAll(ESCAPE, unescape) ?? part, line })
     }
-    line += part.split(/\r\n?|\n/).length - 1
+    at += part.length
+    line += countLineEnds(part)
   }
   return right(tokens)
 }
@@ -109,6 +123,9 @@ const CONTROLS: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f'
 
 const unescape = (_: string, octal: string | undefined, character: string): string =>
   octal === undefined ? (CONTROLS[character] ?? character) : String.fromCharCode(parseInt(octal, 8))
+
+const tooManyTokens = (file: string, line: number): ConfigurationError =>
+  syntaxError(file, line, `the file has more than ${MAX_TOKENS} words and marks`, 'check that it is the right file')
 
 const strayError = (character: string, file: string, line: number): ConfigurationError =>
   character === '"'

@@ -1,4 +1,6 @@
 /** Reads settings from the environment variables that pass options to Apache ZooKeeper's JVM. Performs no I/O. */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
 import type { Property } from '../service/configuration/properties.js'
 import { DYNAMIC_FILE_KEY, PLAINTEXT_KEY, PLAINTEXT_VARIABLE, plainKey } from './keys.js'
@@ -15,6 +17,14 @@ export const JAVA_VARIABLES: readonly string[] = [
   '_JAVA_OPTIONS',
 ]
 
+/** The only variable of zkCli.sh that a server does not read. */
+export const CLIENT_VARIABLE = 'CLIENT_JVMFLAGS'
+
+/** The variables of zkCli.sh, in the same order. */
+export const CLIENT_VARIABLES: readonly string[] = JAVA_VARIABLES.map((name) =>
+  name === 'SERVER_JVMFLAGS' ? CLIENT_VARIABLE : name,
+)
+
 /** All variables that add settings to any zoo.cfg. The first acts as one `-D` option. */
 export const SETTING_VARIABLES: readonly string[] = [PLAINTEXT_VARIABLE, ...JAVA_VARIABLES]
 
@@ -29,7 +39,7 @@ interface JavaOptions {
   readonly warnings: ConfigurationWarning[]
 }
 
-const JAAS_KEY = 'java.security.auth.login.config'
+export const JAAS_KEY = 'java.security.auth.login.config'
 
 /** The prefixes of the system properties that Apache ZooKeeper reads. */
 const SERVER_PROPERTIES = ['zookeeper.', 'jute.maxbuffer', 'readonlymode.enabled', 'znode.container.', JAAS_KEY]
@@ -59,8 +69,8 @@ export const javaOptionsOf = (variables: Variables, lines: readonly Property[]):
   for (const variable of SETTING_VARIABLES) {
     const text = variables[variable] ?? ''
     const words = variable === PLAINTEXT_VARIABLE ? plaintextOptionsOf(text.trim()) : wordsOf(variable, text)
-    const unclear = words.findIndex((word, index) => canHideSetting(word, words[index - 1] ?? ''))
-    if (unclear >= 0) options.errors.push({ ...UNCLEAR_WORD, file: variable, key: `word ${unclear + 1}` })
+    const unclear = unclearWordIn(variable, words)
+    if (unclear !== undefined) options.errors.push(unclear)
     for (const property of words.flatMap((word) => propertyOf(word) ?? [])) {
       const { key } = property
       const why = whyIgnored(property, inZooCfg.get(plainKey(key)))
@@ -69,6 +79,23 @@ export const javaOptionsOf = (variables: Variables, lines: readonly Property[]):
     }
   }
   return options
+}
+
+/** Returns all system properties that zkCli.sh would pass to Java's client, in their order. */
+export const clientOptionsOf = (variables: Variables): Either<ConfigurationError, readonly Setting[]> => {
+  const options: Setting[] = []
+  for (const variable of CLIENT_VARIABLES) {
+    const words = wordsOf(variable, variables[variable] ?? '')
+    const unclear = unclearWordIn(variable, words)
+    if (unclear !== undefined) return left(unclear)
+    for (const property of words.flatMap((word) => propertyOf(word) ?? [])) options.push({ ...property, variable })
+  }
+  return right(options)
+}
+
+const unclearWordIn = (variable: string, words: readonly string[]): ConfigurationError | undefined => {
+  const index = words.findIndex((word, at) => canHideSetting(word, words[at - 1] ?? ''))
+  return index < 0 ? undefined : { ...UNCLEAR_WORD, file: variable, key: `word ${index + 1}` }
 }
 
 const whyIgnored = ({ key, value }: Property, inZooCfg: string | undefined): string | undefined => {
@@ -80,7 +107,7 @@ const whyIgnored = ({ key, value }: Property, inZooCfg: string | undefined): str
 const isSetting = (key: string): boolean =>
   [...SERVER_PROPERTIES, ...JAVA_RESTRICTIONS].some((prefix) => key.startsWith(prefix))
 
-/** zkServer.sh splits its variables at all whitespace. In Java's own variables, quotation marks group a value. */
+/** Apache's scripts split their variables at all whitespace. In Java's own variables, quotation marks group a value. */
 const wordsOf = (variable: string, text: string): readonly string[] =>
   variable.endsWith('JVMFLAGS')
     ? (text.match(/\S+/g) ?? [])
@@ -107,6 +134,7 @@ const canHideSetting = (word: string, previous: string): boolean => {
 const UNCLEAR_WORD = {
   kind: 'Malformed',
   line: 0,
-  reason: 'this word may contain settings that the server cannot read',
-  remedy: 'write each setting as -Dkey=value, without spaces or quotation marks, or move it to zoo.cfg',
+  reason: 'this word may contain settings that zab cannot read',
+  remedy:
+    'write each setting as -Dkey=value, without spaces or quotation marks, or move it to zoo.cfg or a client file',
 } as const

@@ -3,26 +3,17 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
 import { parseProperties, type WrittenProperty } from '../service/configuration/properties.js'
-import { encodingErrorIn } from './text-file.js'
+import { encodingErrorIn, excessLinesIn } from './text-file.js'
 import { isSupportedKey } from './unsupported-keys.js'
-
-/** A line takes a hundred times its size in memory, so the limit on a file's size is not enough. */
-export const MAX_LINES = 100_000
-
-const TOO_MANY_LINES = {
-  kind: 'Invalid',
-  line: 0,
-  key: '',
-  reason: `the file has more than ${MAX_LINES} lines`,
-  remedy: 'check that it is the right file',
-} as const
 
 /** Messages quote a key, so a wrong file of one long line must not get that far. */
 const MAX_KEY_LENGTH = 1000
 
 const NOT_A_KEY = {
-  ...TOO_MANY_LINES,
+  kind: 'Invalid',
+  key: '',
   reason: `the line starts with a word of over ${MAX_KEY_LENGTH} characters`,
+  remedy: 'check that it is the right file',
 } as const
 
 /** A path such as `C:\zk\` ends in a backslash, which makes the next line a part of its value. */
@@ -47,7 +38,8 @@ export const parsePropertiesFile = (
   file: string,
   isRead: (key: string) => boolean = () => true,
 ): Either<readonly ConfigurationError[], readonly WrittenProperty[]> => {
-  if (text.split(/\r\n?|\n/, MAX_LINES + 1).length > MAX_LINES) return left([{ ...TOO_MANY_LINES, file }])
+  const excess = excessLinesIn(text, file)
+  if (excess !== undefined) return left([excess])
   const parsed = parseProperties(text, file)
   if (isLeft(parsed)) return parsed
   for (const { key, line, source } of parsed.right) {

@@ -5,21 +5,25 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../service/configuration/error.js'
+import { MAX_SETTING_LENGTH, SETTING_TOO_LONG } from '../service/configuration/properties.js'
 import { secretOf } from '../service/sasl/digest-md5.js'
 import type { Users } from '../service/sasl/server.js'
 import type { Secret } from '../service/secret.js'
 import { parseJaas } from './jaas.js'
-import { encodingErrorIn } from './text-file.js'
+import { encodingErrorIn, excessLinesIn, isQuoted } from './text-file.js'
 
 /** The prefix of login module options that define a user, as in `user_bob="secret"`. */
 const USER = 'user_'
 
 /** Parses `user:password` lines, skipping blank lines and comments. Returns an error for the first invalid line. */
 export const usersOfLines = (text: string, file: string): Either<ConfigurationError, Users> => {
+  const excess = excessLinesIn(text, file)
+  if (excess !== undefined) return left(excess)
   const users = new Map<string, Secret>()
   for (const [index, indented] of text.split(/\r\n?|\n/).entries()) {
     const line = indented.trimStart()
     if (line === '' || line.startsWith('#')) continue
+    if (line.length > MAX_SETTING_LENGTH) return left({ ...SETTING_TOO_LONG, file, line: index + 1 })
     const misread = encodingErrorIn(line, { file, line: index + 1, key: 'users' })
     if (misread !== undefined) return left(misread)
     const user = line.slice(0, Math.max(0, line.indexOf(':')))
@@ -27,6 +31,7 @@ export const usersOfLines = (text: string, file: string): Either<ConfigurationEr
     const password = line.slice(user.length + 1)
     if (password !== password.trim() || /\s#/.test(password))
       return left(usersError(file, index + 1, AMBIGUOUS_PASSWORD))
+    if ([user, password, line].some(isQuoted)) return left(usersError(file, index + 1, QUOTED))
     const derived = secretOf(user, password)
     if (users.has(user) && users.get(user)?.reveal() !== derived.reveal())
       return left(usersError(file, index + 1, REPEATED_USER))
@@ -60,6 +65,11 @@ const NOT_A_USER: Problem = {
 const AMBIGUOUS_PASSWORD: Problem = {
   reason: 'the password has spaces around it, or a comment after it',
   remedy: 'remove them. If they belong to the password, move the user to a JAAS file',
+}
+
+const QUOTED: Problem = {
+  reason: 'the user or the password is in quotation marks, which would count as a part of it',
+  remedy: 'remove them. If they belong to it, move the user to a JAAS file',
 }
 
 const REPEATED_USER: Problem = { reason: 'an earlier line gives this user another password', remedy: 'remove one line' }

@@ -5,7 +5,7 @@ import type { Configuration, Member, ServerId } from '../core/configuration.js'
 import { areSame } from '../core/quorum.js'
 import { ZERO } from '../core/zxid.js'
 import { ensembleProperties, isEnsembleKey, parseEnsemble } from '../service/configuration/ensemble.js'
-import { parseProperties, type Property, renderProperty } from '../service/configuration/properties.js'
+import { logicalLinesOf, parseProperties, type Property, renderProperty } from '../service/configuration/properties.js'
 import { hasWildcardHost, parseId, parseMemberLine, renderServerLine } from '../service/configuration/server-line.js'
 
 /** Begins the comment that replaces a deleted server line, so that no request gives its id to another host (RECFG-1). */
@@ -102,18 +102,13 @@ export interface Line {
 
 const propertiesIn = (text: string): readonly Property[] => rights([parseProperties(text, '')]).flat()
 
-/** An odd number of backslashes at the end continues a property. */
-const CONTINUED = /(?<!\\)(?:\\\\)*\\$/
-
 const linesIn = (text: string): readonly Line[] => {
   const keys = new Map(propertiesIn(text).map(({ key, line }) => [line, key]))
-  const lines: Line[] = []
-  for (const [index, source] of text.split(/\r\n?|\n/).entries()) {
-    const last = lines.at(-1)
-    if (last?.key !== undefined && CONTINUED.test(last.source))
-      lines[lines.length - 1] = { ...last, source: last.source + newlineOf(text) + source }
-    else lines.push({ key: keys.get(index + 1), source })
-  }
+  const newline = newlineOf(text)
+  const lines = Array.from(logicalLinesOf(text), ({ line, source }) => ({
+    key: keys.get(line),
+    source: source.replaceAll(/\r\n?|\n/g, newline),
+  }))
   return lines.at(-1)?.source === '' ? lines.slice(0, -1) : lines
 }
 

@@ -22,7 +22,7 @@ export const encodingErrorIn = (
 ): ConfigurationError | undefined => {
   const at = part.search(/[\0\ufffd]/)
   if (at < 0) return undefined
-  const location = { file, line: line + part.slice(0, at).split(/\r\n?|\n/).length - 1, key }
+  const location = { file, line: line + countLineEnds(part.slice(0, at)), key }
   return { kind: 'Malformed', ...location, ...(part[at] === '\0' ? ZERO_BYTE : NOT_UTF8) }
 }
 
@@ -32,9 +32,38 @@ export const checkEncoding = (text: string, file: string): Either<ConfigurationE
   return error === undefined ? right(text) : left(error)
 }
 
-/** Returns the lines that are not blank, without their ends. */
-export const linesWithText = (text: string): readonly string[] =>
-  text.split(/\r\n?|\n/).filter((line) => line.trim() !== '')
+/** Counts the line ends, without building the lines. */
+export const countLineEnds = (text: string): number => {
+  let count = 0
+  for (let at = 0; at < text.length; at++)
+    if (text[at] === '\n' || (text[at] === '\r' && text[at + 1] !== '\n')) count++
+  return count
+}
+
+/** The limit for a file of settings. A line takes a hundred times its size in memory, so a limit in bytes is not enough. */
+export const MAX_LINES = 100_000
+
+/** Returns an error if the text has more than {@link MAX_LINES} lines. */
+export const excessLinesIn = (text: string, file: string): ConfigurationError | undefined =>
+  countLineEnds(text) < MAX_LINES ? undefined : { ...TOO_MANY_LINES, file }
+
+/** Returns the first two lines that are not blank, without their ends. A password file must have only one. */
+export const firstLinesWithText = (text: string): readonly string[] => {
+  const lines: string[] = []
+  for (const [line] of text.matchAll(/[^\r\n]+/g)) if (line.trim() !== '' && lines.push(line) === 2) break
+  return lines
+}
+
+/** True for a text in quotation marks, even before the separator that followed it in a JAAS or JSON file. */
+export const isQuoted = (text: string): boolean => /^["'“„‘].*["'”“’][;,]?$/s.test(text)
+
+const TOO_MANY_LINES = {
+  kind: 'Invalid',
+  line: 0,
+  key: '',
+  reason: `the file has more than ${MAX_LINES} lines`,
+  remedy: 'check that it is the right file',
+} as const
 
 const NOT_UTF8 = {
   reason: 'the line has a character that is not valid UTF-8',

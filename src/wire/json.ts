@@ -5,6 +5,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, mapLeft } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
+import { plainValue } from './plain-text.js'
 
 // --- reading
 
@@ -15,10 +16,47 @@ export const readJson = <A>(codec: t.Decoder<unknown, A>, text: string): Either<
   let value: unknown
   try {
     value = JSON.parse(text)
-  } catch {
-    return left(text.trim() === '' ? 'the input is empty, which is not JSON' : 'the input is not JSON')
+  } catch (error) {
+    return left(whyNotJson(text, error))
   }
   return mapLeft(showErrors)(codec.decode(value))
+}
+
+/** Like {@link readJson}, for one line of a file that has one object per line. */
+export const readJsonLine = <A>(codec: t.Decoder<unknown, A>, line: string): Either<string, A> =>
+  mapLeft((problem: string) => whyNotJsonLines(line.trim()) ?? problem)(readJson(codec, line))
+
+/** Recognizes valid JSON in another layout. */
+const whyNotJsonLines = (line: string): string | undefined => {
+  if (/^\[\s*(?:$|[{\]])/.test(line) && excessIn(line) === undefined)
+    return "this is a JSON array, but the file must have one object per line. Convert it with jq -c '.[]'"
+  return /^\{(?:.*[,:{[])?$/s.test(line)
+    ? 'the line is not one whole object, but the file must have one object per line. If it is indented JSON, convert it with jq -c .'
+    : undefined
+}
+
+/** Names the cause, but quotes nothing. The parser's own message would quote the text, which may be a secret. */
+const whyNotJson = (text: string, error: unknown): string => {
+  if (text.trim() === '') return 'the input is empty, which is not JSON'
+  let previous = ''
+  for (const character of outsideStrings(text)) {
+    if (character === '#' || (previous === '/' && '/*'.includes(character)))
+      return 'the input has a comment, which JSON does not allow'
+    if (previous === ',' && ']}'.includes(character))
+      return `the input has a comma before ${character}, which JSON does not allow`
+    if (character.trim() !== '') previous = character
+  }
+  const line = /\(line (\d+) column \d+\)$/.exec(String(error))?.[1] ?? '1'
+  return `the input is not JSON${line === '1' ? '' : ` from line ${line} on`}`
+}
+
+/** Yields the characters outside strings. One quotation mark stands for each string. */
+function* outsideStrings(text: string): Generator<string, void> {
+  for (let index = 0; index < text.length; index++) {
+    yield text.charAt(index)
+    if (text[index] === '"')
+      for (index++; index < text.length && text[index] !== '"'; index++) if (text[index] === '\\') index++
+  }
 }
 
 /** Deeper values could overflow the stack when they are printed. */
@@ -28,12 +66,9 @@ export const MAX_JSON_VALUES = 1_000_000
 
 /** Says which limit a text exceeds, without building its value. */
 const excessIn = (text: string): string | undefined => {
-  let [levels, values, isInString] = [0, 0, false]
-  for (let index = 0; index < text.length; index++) {
-    const character = text[index]
-    if (character === '"') isInString = !isInString
-    else if (isInString) index += character === '\\' ? 1 : 0
-    else if (character === '[' || character === '{') [levels, values] = [levels + 1, values + 1]
+  let [levels, values] = [0, 0]
+  for (const character of outsideStrings(text)) {
+    if (character === '[' || character === '{') [levels, values] = [levels + 1, values + 1]
     else if (character === ']' || character === '}') levels -= 1
     else if (character === ',') values += 1
     if (levels > MAX_JSON_LEVELS) return `the JSON is nested more than ${MAX_JSON_LEVELS} levels deep`
@@ -64,7 +99,7 @@ const pathOf = (context: t.Context): string =>
     .flatMap(({ key }, index) => {
       const parent = context[index - 1]?.type
       if (parent === undefined || parent instanceof t.UnionType || parent instanceof t.IntersectionType) return []
-      return /^\d+$/.test(key) ? [`[${key}]`] : [`.${key}`]
+      return /^\d+$/.test(key) ? [`[${shorten(key)}]`] : [`.${shorten(plainValue(key.slice(0, MAX_VALUE_LENGTH + 1)))}`]
     })
     .join('')
     .replace(/^\./, '')
@@ -72,10 +107,13 @@ const pathOf = (context: t.Context): string =>
 /** The maximum number of characters of a value that an error message quotes. */
 const MAX_VALUE_LENGTH = 40
 
+/** Truncates a value that a message quotes. */
+export const shorten = (text: string): string =>
+  text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+
 const showValue = (value: unknown): string => {
   if (value === undefined) return 'nothing'
-  const text = typeof value === 'bigint' ? `${value}n` : JSON.stringify(value)
-  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+  return shorten(typeof value === 'bigint' ? `${value}n` : JSON.stringify(value))
 }
 
 // --- codecs that io-ts lacks (their names appear in error messages)

@@ -32,3 +32,6 @@ export const plainLine = (text: string, maxLength: number): string => {
 
 /** Returns sanitized `text` at full length, preserving newlines and tabs. */
 export const plainLines = (text: string): string => text.replace(UNPRINTABLE_EXCEPT_NEWLINE_AND_TAB, escape)
+
+/** Returns a value for a line of a listing, at full length. Newlines and tabs are escaped too, so it cannot forge a line. */
+export const plainValue = (text: string): string => text.replace(UNPRINTABLE, escape)

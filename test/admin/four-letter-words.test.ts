@@ -128,6 +128,15 @@ describe('four-letter words', () => {
     expect(run('wchp', withWatches(view, [client.id, '/\u001b[2J']))).toMatch(/^\/\\u001b\[2J$/m)
   })
 
+  it.each([
+    ['wchp', withWatches(view, [client.id, '/a\n\t/b'])],
+    ['wchc', withWatches(view, [client.id, '/a\n\t/b'])],
+    ['conf', { ...view, configuration: [['dataDir', '/a\n\t/b'] as const] }],
+    ['envi', { ...view, environment: () => [['user.dir', '/a\n\t/b'] as const] }],
+  ])('%s keeps a value with a line end on its line', (word, injected) => {
+    expect(run(word, injected)).toContain('/a\\u000a\\u0009/b\n')
+  })
+
   it('conf ends with the membership and no trailing newline', () => {
     expect(run('conf')).toBe('clientPort=2181\nmembership: \nserver.1=h:1:2:participant\nversion=0')
   })

@@ -154,3 +154,26 @@ it('uses the directories of the official image unless they are overridden', () =
     data: '/d',
   })
 })
+
+describe('a comment in a list of lines', () => {
+  it.each([
+    '# Allow TTL nodes\nextendedTypesEnabled=true\n',
+    'extendedTypesEnabled=true # see https://example.org/?a=b, and raise tickTime',
+    '#skipACL=yes\r\n! note\r\nextendedTypesEnabled=true',
+  ])('is skipped in %j', (text) => {
+    expect(linesOf({ ZOO_CFG_EXTRA: text })).toEqual([...linesOf({}), 'extendedTypesEnabled=true'])
+  })
+
+  it('does not begin within a value', () => {
+    expect(linesOf({ ZOO_CFG_EXTRA: 'ssl.keyStore.password=a#b' })).toContain('ssl.keyStore.password=a#b')
+  })
+
+  it.each([
+    ['ZOO_CFG_EXTRA', '# skipACL=yes', 'skipACL'],
+    ['ZOO_CFG_EXTRA', '# Allow TTL nodes extendedTypesEnabled=true', 'extendedTypesEnabled'],
+    ['ZOO_CFG_EXTRA', '#a=1 quorum.auth.enableSasl:true', 'quorum.auth.enableSasl'],
+    ['ZOO_SERVERS', `${THREE}\n# server.4=d:2888:3888;2181`, 'server.4'],
+  ])('is refused in %s=%j, where the official image would apply a setting', (file, text, key) => {
+    expect(zooCfgOf({ [file]: text })).toMatchObject({ left: [{ file, key }] })
+  })
+})

@@ -5,6 +5,7 @@ import { dynamicFileIn } from '../../src/configuration/dynamic-file.js'
 import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
 import { decodeText } from '../../src/configuration/text-file.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
+import { MAX_SETTING_LENGTH } from '../../src/service/configuration/properties.js'
 import { cover } from '../support/cover.js'
 import { value } from '../support/decoded.js'
 import { errorsIn, problem } from './problems.js'
@@ -55,4 +56,13 @@ it('refuses a backslash that swallows the next setting, but not one that continu
 
 it('quotes no key from a file of one long line', () => {
   expect(errorsIn(parsePropertiesFile('x'.repeat(2000), 'file'))).toEqual([problem('Invalid file:1 ', 1000)])
+})
+
+it('limits the length of a setting with its continuation lines, but not that of a comment', () => {
+  const longest = `a=\\\n${'b'.repeat(MAX_SETTING_LENGTH - 4)}`
+  expect(value(parsePropertiesFile(`#${longest}${longest}`.replaceAll('\n', ''), 'file'))).toEqual([])
+  expect(value(parsePropertiesFile(longest, 'file'))).toHaveLength(1)
+  expect(errorsIn(parsePropertiesFile(`\n${longest}b`, 'file'))).toEqual([
+    problem('Invalid file:2 ', MAX_SETTING_LENGTH),
+  ])
 })

@@ -4,6 +4,8 @@ import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
 import { usersOfJaas, usersOfLines } from '../../src/configuration/sasl-users.js'
+import { MAX_LINES } from '../../src/configuration/text-file.js'
+import { MAX_SETTING_LENGTH } from '../../src/service/configuration/properties.js'
 import { cover } from '../support/cover.js'
 import '../support/secrets.js'
 import { problem, summarize } from './problems.js'
@@ -98,4 +100,24 @@ describe('the user:password parser', () => {
     expect(isLeft(users) && summarize(users.left)).toEqual(expected)
     expect(JSON.stringify(users)).not.toContain('hidden')
   })
+})
+
+it.each(['bob:"hidden"', "bob:'hidden'", 'bob:“hidden”', 'bob:"hidden";', '"bob":hidden', '"bob:hidden"'])(
+  'refuses the quotation marks in %s',
+  (line) => {
+    expect(usersOfLines(`a:b\n${line}`, 'users')).toMatchObject({ left: { kind: 'Invalid', line: 2 } })
+  },
+)
+
+it.each(['"', '"a', 'a"b"', "it's"])('accepts the password %s', (password) => {
+  expect(usersOfLines(`bob:${password}`, 'users')).toEqual(usersOf({ bob: password }))
+})
+
+it.each([
+  ['a long string', `"${'\\a'.repeat(MAX_SETTING_LENGTH)}"`, MAX_SETTING_LENGTH],
+  ['a long word', `a:${'b'.repeat(MAX_SETTING_LENGTH)}`, MAX_SETTING_LENGTH],
+  ['many lines', '\n'.repeat(MAX_LINES), MAX_LINES],
+])('names the limit that %s exceeds in both formats', (_, text, limit) => {
+  for (const users of [usersOfLines(text, 'users'), usersOfJaas(text, 'users', 'Server')])
+    expect(users).toMatchObject({ left: { reason: expect.stringContaining(String(limit)) } })
 })

@@ -15,3 +15,8 @@ it.each<[string, (text: string) => string, string]>([
 ])('%s', (_, edit, expected) => {
   expect(edit(TEXT)).toBe(expected.replaceAll('|', '\r\n'))
 })
+
+it('edits a file with 80,000 continued lines, which a quadratic search would not finish', () => {
+  const continued = `a=${'b\\\n'.repeat(80_000)}c\n`
+  expect(withValue(`${continued}d=1\n`, 'd', '2')).toBe(`${continued}d=2\n`)
+})

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { MAX_LINE_BYTES } from '../../oracle/runners/lines.js'
 import { MAX_FILE_BYTES } from '../../src/configuration/limits.js'
-import { MAX_LINES } from '../../src/configuration/properties-file.js'
+import { MAX_LINES } from '../../src/configuration/text-file.js'
 import { MAX_JSON_LEVELS, MAX_JSON_VALUES } from '../../src/wire/json.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { messageWith, type Value } from '../support/messages.js'
@@ -55,6 +55,27 @@ it.each<[string, () => string, Value]>([
 it('zab server refuses millions of short lines', () => {
   const file = fileWith('a=b\n'.repeat(4_000_000))
   expect(run(['server', file])).toMatchObject({ status: 2, stderr: messageWith(file, MAX_LINES) })
+})
+
+const LONG = 240_000
+const lines = (count: number, lineOf: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => lineOf(index)).join('\n')
+
+it.each<[string, () => string, string, ...string[]]>([
+  ['one long setting', () => `x=${'\\\\'.repeat(8_000_000)}`, 'server'],
+  ['long groups', () => lines(20, (id) => `group.${id}=${'1:'.repeat(LONG / 2)}`), 'server'],
+  ['long server lines', () => lines(60, (id) => `server.${id}=${':'.repeat(LONG)}`), 'server'],
+  [
+    'many TLS keys',
+    () => `zookeeper.client.secure=true\n${lines(50_000, (id) => `zookeeper.ssl.key${id}=a`)}`,
+    'cli',
+    '--client',
+  ],
+])('zab refuses %s with a short error', (_, content, ...words) => {
+  const file = fileWith(content())
+  const { status, stderr } = run([...words, file])
+  expect([status, stderr]).toEqual([2, messageWith(file)])
+  expect(stderr.length).toBeLessThan(10_000)
 })
 
 it('zab check reads 12 MB of base64', () => {

@@ -12,7 +12,7 @@ import { startStandalone } from '../support/standalone.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { mentioning } from '../support/messages.js'
 import { untilTrue } from '../support/wait.js'
-import { zabProgram } from '../support/zab-process.js'
+import { runZab, zabProgram } from '../support/zab-process.js'
 
 interface CommandResult {
   readonly status: number | null
@@ -132,7 +132,7 @@ it('prints the result of a single command and sets the exit code', async () => {
     return [exitCode, printed.join('\n')]
   }
   expect(await cli('create', '/a', '\u001b[2Jtwo words')).toEqual([0, 'Created /a'])
-  expect(await cli('get', '/a')).toEqual([0, '\\u001b[2Jtwo words'])
+  expect(runZab('cli', server.address, 'get', '/a')).toMatchObject({ status: 0, stdout: '\\u001b[2Jtwo words\n' })
   expect(await cli('get', '/a', '--json')).toEqual([0, expect.stringContaining('"data":"\\u001b[2Jtwo words"')])
   expect(await cli('get', '/b')).toEqual([1, `${ZKCLI_NO_NODE}: /b`])
   expect(await cli('--json', 'get', '/b')).toEqual([1, expect.stringContaining('"error":"NONODE","outcome":"refused"')])

@@ -10,6 +10,7 @@ import {
   oneOf,
   optional,
   readJson,
+  readJsonLine,
   record,
   showErrors,
   taggedUnion,
@@ -124,4 +125,30 @@ it('counts the levels and the values of objects too', () => {
   expect([1, 0].map((less) => isLeft(readJson(t.unknown, nested(MAX_JSON_LEVELS - less))))).toEqual([false, true])
   const wide = (values: number): string => `[{"a":0}${',0'.repeat(values - 2)}]`
   expect([0, 1].map((more) => isLeft(readJson(t.unknown, wide(MAX_JSON_VALUES + more))))).toEqual([false, true])
+})
+
+describe('text in another form', () => {
+  it.each([
+    ['// a\n{}', 'comment'],
+    ['{"a":"\\"" /* b */}', 'comment'],
+    ['{"a":[1, ]}', 'comma'],
+    ['{"a":"//#,]",\n\n"b" 1}', 3],
+  ])('names the cause for %j', (text, cause) => {
+    expect(readJson(shape, text)).toMatchObject({ left: messageWith(cause) })
+  })
+
+  it.each([
+    ['[', "jq -c '.[]'"],
+    ['[{"kind":"line"}]', "jq -c '.[]'"],
+    ['{', 'jq -c .'],
+    ['{ "kind": "line",', 'jq -c .'],
+    ['# a', 'comment'],
+  ])('names the cause for the line %j', (line, cause) => {
+    expect(readJsonLine(shape, line)).toMatchObject({ left: messageWith(cause) })
+  })
+
+  it('shortens an unknown field, and keeps it on one line', () => {
+    const text = JSON.stringify({ kind: 'line', ['a\n'.repeat(1000)]: 1 })
+    expect(readJson(shape, text)).toMatchObject({ left: expect.stringMatching(/^.{1,80}$/) })
+  })
 })

@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { makeScreen, type ScreenKind } from '../../tools/cli/start/screen.js'
 import { firstSample } from '../../tools/cli/start/status.js'
-import { plainLine, plainLines } from '../../src/wire/plain-text.js'
+import { plainLine, plainLines, plainValue } from '../../src/wire/plain-text.js'
 
 /** Matches unprintable characters other than newline and tab. */
 const UNPRINTABLE = /(?![\n\t])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u
@@ -20,11 +20,12 @@ const render = (kind: ScreenKind): string => {
 }
 
 describe('untrusted text', () => {
-  it('does not have any unprintable characters after plainLine or plainLines', async () => {
+  it('does not have any unprintable characters after it is escaped', async () => {
     await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 1, max: 50 }), (text, maxLength) => {
         expect(plainLine(text, maxLength)).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u)
         expect(plainLine(text, maxLength).length).toBeLessThan(maxLength + 30)
+        expect(plainValue(`${text}\n\t`)).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u)
         expect(plainLines(text)).not.toMatch(UNPRINTABLE)
       }),
     )
@@ -40,11 +41,6 @@ describe('untrusted text', () => {
     ['\0😀😀', 9, String.raw`\u0000😀… 5`],
   ])('is escaped, and keeps its length if it is truncated (%#)', (text, maxLength, expected) => {
     expect(plainLine(text, maxLength).replace(/\((\d+) \w+\)$/, '$1')).toBe(expected)
-  })
-
-  it.each(['lines', 'json'] as const)('is sanitized in the %s output mode', (kind) => {
-    expect(render(kind)).not.toMatch(UNPRINTABLE)
-    for (const line of kind === 'json' ? render(kind).trim().split('\n') : []) JSON.parse(line)
   })
 
   it('does not add any escape sequences to terminal output', () => {

@@ -2,11 +2,11 @@
 import path from 'node:path'
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
 import { imageDirectoriesOf, type Start } from '../../src/configuration/image-variables.js'
+import type { Variables } from '../../src/configuration/java-options.js'
 import type { ConfigurationError } from '../../src/service/configuration/error.js'
 import { runEnvironmentScripts } from './environment-scripts.js'
 import { writeImageFiles } from './image-files.js'
 import { dropRoot, IMAGE_USER, isRoot, type User } from './image-user.js'
-import { plainLines } from '../../src/wire/plain-text.js'
 
 /**
  * Changes from root to `user`, and adds the Java options of the configuration's scripts to `process.env`. Returns the
@@ -18,16 +18,27 @@ export const enterImage = async (
   user: User = IMAGE_USER,
 ): Promise<Either<readonly ConfigurationError[], string>> => {
   const { configuration } = imageDirectoriesOf(process.env)
-  // ZOOCFGDIR and ZOOCFG select another file in Apache ZooKeeper's zkServer.sh.
-  const { ZOOCFGDIR = '' } = process.env
-  // The image sets ZOOCFGDIR to the default directory, which must not override the user's ZOO_CONF_DIR.
-  const directory = ['', imageDirectoriesOf({}).configuration].includes(ZOOCFGDIR) ? configuration : ZOOCFGDIR
+  const directory = selectedDirectory()
   const selected = path.resolve(directory, process.env['ZOOCFG'] || 'zoo.cfg')
   const isDefault = selected === path.resolve(configuration, 'zoo.cfg')
   const named = zooCfg ?? (isDefault ? undefined : selected)
-  if (isRoot()) dropRoot(process.env, named, user, (text) => process.stderr.write(plainLines(`warning: ${text}\n`)))
-  const options = runEnvironmentScripts(directory, { ...process.env, ZOO_CONF_DIR: configuration })
+  if (isRoot()) dropRoot(process.env, named, user, (text) => process.stderr.write(`warning: ${text}\n`))
+  const options = runImageScripts(user)
   if (isLeft(options)) return options
   Object.assign(process.env, options.right)
   return writeImageFiles(process.env, named, start)
+}
+
+/** Returns Java's variables as the configuration's scripts leave them. `user` may edit those, so root never runs them. */
+export const runImageScripts = (user: User = IMAGE_USER): Either<readonly ConfigurationError[], Variables> => {
+  const variables = { ...process.env, ZOO_CONF_DIR: imageDirectoriesOf(process.env).configuration }
+  return runEnvironmentScripts(selectedDirectory(), variables, isRoot() ? user : undefined)
+}
+
+/** ZOOCFGDIR selects another directory in Apache ZooKeeper's scripts, as ZOOCFG selects another file. */
+const selectedDirectory = (): string => {
+  const { ZOOCFGDIR = '' } = process.env
+  // The image sets ZOOCFGDIR to the default directory, which must not override the user's ZOO_CONF_DIR.
+  const isDefault = ['', imageDirectoriesOf({}).configuration].includes(ZOOCFGDIR)
+  return isDefault ? imageDirectoriesOf(process.env).configuration : ZOOCFGDIR
 }

@@ -4,7 +4,7 @@ import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ConfigurationError } from '../../src/service/configuration/error.js'
-import { parseProperties } from '../../src/service/configuration/properties.js'
+import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
 import type { Variables } from '../../src/configuration/java-options.js'
 import {
   myIdOf,
@@ -35,7 +35,7 @@ export const writeImageFiles = async (
   const existing = readIfPossible(zooCfg)
   // The server reports an unreadable or malformed zoo.cfg.
   if (existing === undefined && (named !== undefined || existsSync(zooCfg))) return right(zooCfg)
-  if (existing !== undefined && isLeft(parseProperties(existing, zooCfg))) return right(zooCfg)
+  if (existing !== undefined && isLeft(parsePropertiesFile(existing, zooCfg, () => false))) return right(zooCfg)
   const myIdInEffect = myIdFileOf(variables, existing)
   const myIdText = readIfPossible(myIdInEffect)
   const myId = myIdText === undefined ? undefined : { path: myIdInEffect, text: myIdText }

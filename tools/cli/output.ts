@@ -1,5 +1,6 @@
-/** Prints the results and errors of commands. */
+/** Prints the results and errors of commands. The streams escape control characters (terminal.ts). */
 import { EXIT } from './exit-code.js'
+import { type Color, draw, type Output, type Stroke } from './terminal.js'
 
 /** Writes text and waits until it is flushed. Leaves errors to `guardStandardStreams`. */
 export const printText = (text: string, stream: NodeJS.WriteStream = process.stdout): Promise<void> =>
@@ -9,26 +10,34 @@ export const printText = (text: string, stream: NodeJS.WriteStream = process.std
     })
   })
 
-const [RED, GREEN, YELLOW] = [31, 32, 33]
-
-/** The ANSI color of each verdict. */
-const VERDICT_COLORS: ReadonlyMap<string, number> = new Map([
-  ...['held', 'proved', 'consistent', 'caught', 'serving'].map((word) => [word, GREEN] as const),
-  ...['violated', 'violation', 'NOT proved', 'NOT caught'].map((word) => [word, RED] as const),
-  ...['unknown', 'inconclusive', 'incomplete', 'interrupted', 'no response'].map((word) => [word, YELLOW] as const),
+const VERDICT_COLORS: ReadonlyMap<string, Color> = new Map([
+  ...['held', 'proved', 'consistent', 'caught', 'serving'].map((word) => [word, 'green'] as const),
+  ...['violated', 'violation', 'NOT proved', 'NOT caught'].map((word) => [word, 'red'] as const),
+  ...['unknown', 'inconclusive', 'incomplete', 'interrupted', 'no response'].map((word) => [word, 'yellow'] as const),
 ])
 
-const VERDICT = new RegExp(`(?<=^|: )(?:${[...VERDICT_COLORS.keys()].join('|')})(?=$|:| as | after )`, 'gm')
+const VERDICT = new RegExp(`(?<=^|: )(${[...VERDICT_COLORS.keys()].join('|')})(?=$|:| as | after )`, 'm')
 
-/** Colors each verdict that starts a line or follows its subject. Leaves the text plain in a pipe or with NO_COLOR. */
-export const colorVerdicts = (text: string, stream: Pick<NodeJS.WriteStream, 'isTTY' | 'hasColors'>): string =>
-  stream.isTTY && stream.hasColors()
-    ? text.replace(VERDICT, (word) => `\u001b[${VERDICT_COLORS.get(word)}m${word}\u001b[39m`)
-    : text
+/**
+ * Colors the verdict that starts a line or follows its subject. A user's text may contain such a word too. So the
+ * indented details stay plain, and so does a line with two verdicts.
+ */
+const colorVerdict = (line: string): readonly Stroke[] => {
+  const [before = '', text = '', after = '', another] = line.split(VERDICT, 4)
+  const color = VERDICT_COLORS.get(text)
+  if (color === undefined || another !== undefined || /^\s/.test(line)) return [line]
+  return [before, { kind: 'Colored', color, text }, after]
+}
 
-/** Prints a report for people. */
-export const printReport = (text: string, stream: NodeJS.WriteStream = process.stdout): Promise<void> =>
-  printText(colorVerdicts(text, stream), stream)
+/** Prints a report for people, and waits until it is flushed. It has no colors in a pipe or with NO_COLOR. */
+export const printReport = (
+  text: string,
+  stream: Output & Pick<NodeJS.WriteStream, 'hasColors'> = process.stdout,
+): Promise<void> =>
+  new Promise((resolve) => {
+    const hasColors = stream.isTTY === true && stream.hasColors()
+    draw(stream, hasColors ? text.split(/(?<=\n)/).flatMap(colorVerdict) : [text], () => resolve())
+  })
 
 export interface JsonFlag {
   /** Prints one JSON document to standard output instead of text. */

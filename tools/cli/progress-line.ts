@@ -1,10 +1,6 @@
 /** Progress output. On a terminal, one line is redrawn in place. In a log, a new line is printed periodically. */
-
-export interface Output {
-  readonly write: (text: string) => unknown
-  readonly isTTY?: boolean
-  readonly columns?: number
-}
+import { plainValue } from '../../src/wire/plain-text.js'
+import { draw, type Output, type Stroke } from './terminal.js'
 
 export interface ProgressLine {
   /** Updates the line, unless the last update was too recent. */
@@ -19,7 +15,6 @@ export interface ProgressLine {
 
 const REDRAW_MS = 200
 const LOG_MS = 10_000
-const CLEAR = '\r\u001b[K'
 
 /** Creates a progress line. `logMs` is the interval between updates when the output is not a terminal. */
 export const makeProgressLine = (
@@ -28,11 +23,13 @@ export const makeProgressLine = (
   logMs = LOG_MS,
 ): ProgressLine => {
   const isTerminal = output.isTTY === true
+  const erase: readonly Stroke[] = isTerminal ? [{ kind: 'EraseLine' }] : []
   const startedMs = clockMs()
   let shownMs = startedMs
   const show = (text: string): void => {
+    const line = plainValue(text)
     // Truncate the text, because a wrapped line cannot be redrawn.
-    output.write(isTerminal ? `${CLEAR}${text.slice(0, (output.columns ?? 80) - 1)}` : `${text}\n`)
+    draw(output, [...erase, isTerminal ? line.slice(0, (output.columns ?? 80) - 1) : `${line}\n`])
   }
   return {
     tick: (text) => {
@@ -42,11 +39,9 @@ export const makeProgressLine = (
       show(text(nowMs - startedMs))
     },
     show,
-    note: (text) => {
-      output.write(`${isTerminal ? CLEAR : ''}${text}\n`)
-    },
+    note: (text) => draw(output, [...erase, `${text}\n`]),
     end: () => {
-      if (isTerminal) output.write(CLEAR)
+      if (isTerminal) draw(output, erase)
     },
   }
 }

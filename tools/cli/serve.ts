@@ -1,7 +1,7 @@
 /** Implements `zab server`. */
 import { stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { type ConfigurationError, showError, showWarning } from '../../src/service/configuration/error.js'
+import { type ConfigurationError, errorLines, warningLines } from '../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { SETTING_VARIABLES } from '../../src/configuration/java-options.js'
 import { exitCode } from '../../src/configuration/limits.js'
@@ -10,7 +10,6 @@ import { healthSocketOf } from '../../src/shell/node/health-socket.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/host/runtime/problem.js'
 import { runServer } from '../../src/shell/node/run.js'
-import { plainLines } from '../../src/wire/plain-text.js'
 import { enterImage } from './enter-image.js'
 
 /** Prepares the container, and then runs the server. Resolves to the exit code. */
@@ -26,7 +25,7 @@ export const prepareImage = async (file: string | undefined): Promise<number> =>
 }
 
 const refuseImage = (errors: readonly ConfigurationError[]): number => {
-  for (const error of errors) report('error', showError(error))
+  report('error', errorLines(errors))
   // An inaccessible file may be a temporary problem, but an invalid setting is permanent.
   return errors.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
 }
@@ -34,7 +33,7 @@ const refuseImage = (errors: readonly ConfigurationError[]): number => {
 /** Runs the server, but no script beside zoo.cfg, because another user may have put it there. Resolves to the exit code. */
 export const serveOnHost = (file: string): Promise<number> => {
   for (const script of environmentScriptsIn(dirname(file)))
-    report('warning', `${script}: ignored, including any security settings; copy its system properties to ${file}`)
+    report('warning', [`${script}: ignored, including any security settings; copy its system properties to ${file}`])
   return serve(file)
 }
 
@@ -42,7 +41,7 @@ export const serveOnHost = (file: string): Promise<number> => {
 const serve = async (file: string, healthSocket?: string): Promise<number> => {
   const read = await readStartConfiguration(nodeHost, file, process.env)
   if (read._tag === 'Left') {
-    for (const error of read.left) report('error', showError(error))
+    report('error', errorLines(read.left))
     if (await isWrongPath(file)) return exitCode.misconfigured
     // An error in zoo.cfg or a variable is permanent. Other errors may be temporary, such as an unmounted volume, a
     // missing secret or a wrong clock.
@@ -51,13 +50,13 @@ const serve = async (file: string, healthSocket?: string): Promise<number> => {
     )
     return canRecover ? exitCode.unavailable : exitCode.misconfigured
   }
-  for (const warning of read.right.warnings) report('warning', showWarning(warning))
-  for (const note of read.right.notes) report('note', showWarning(note))
+  report('warning', warningLines(read.right.warnings))
+  report('note', warningLines(read.right.notes))
   return runServer(read.right.configuration, healthSocket)
 }
 
-const report = (kind: string, text: string): void => {
-  process.stderr.write(plainLines(`${kind}: ${text}\n`))
+const report = (kind: string, lines: readonly string[]): void => {
+  for (const line of lines) process.stderr.write(`${kind}: ${line}\n`)
 }
 
 /**

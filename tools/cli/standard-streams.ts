@@ -1,15 +1,27 @@
-/** Handles the write errors of the standard streams. */
+/** Prepares the standard streams of a command. */
 import { fstatSync, writeFileSync } from 'node:fs'
+import { inspect } from 'node:util'
 import { EXIT } from './exit-code.js'
 import { codeOf, problemOf } from '../../src/host/runtime/problem.js'
-import { reportUsageError } from './output.js'
+import { reportError, reportUsageError } from './output.js'
+import { escapeAllWrites } from './terminal.js'
+
+/** Escapes all text that this process prints from now on, and handles its write errors. */
+export const guardStandardStreams = (): void => {
+  for (const stream of [process.stdout, process.stderr]) escapeAllWrites(stream)
+  // Node would print an uncaught error past the stream. A server and a simulated host handle such errors themselves.
+  process.on('uncaughtExceptionMonitor', (error) => {
+    if (process.listenerCount('uncaughtException') === 0) process.exit(reportError(inspect(error), EXIT.violated))
+  })
+  handleWriteErrors()
+}
 
 /**
  * Handles the write errors of the standard streams for the whole process. If standard output fails, the command
  * continues and prints an error, and exit code 0 becomes 2. A closed pipe is no failure, because a reader such as `head`
  * has received all that it wants. Errors on standard error cannot be reported.
  */
-export const guardStandardStreams = (): void => {
+const handleWriteErrors = (): void => {
   const { stdout, stderr } = process
   let hasFailed = false
   const onError = (error: unknown): void => {

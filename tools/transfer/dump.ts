@@ -1,7 +1,7 @@
 /** Streams a subtree as JSON lines, with parents before their children. */
 import type { Writable } from 'node:stream'
 import { findMaskedDigest } from '../../src/client/acl-text.js'
-import { plainLine } from '../../src/wire/plain-text.js'
+import { plainValue } from '../../src/wire/plain-text.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
 import type { Acl, Client, NodeContent, RequestOptions } from '../../src/client/node/index.js'
 import { isError, OPEN } from '../../src/client/node/index.js'
@@ -62,14 +62,14 @@ export async function* dump(
     const acl = omitsAcls ? OPEN : node.acl
     const masked = findMaskedDigest(acl)
     if (masked !== undefined)
-      throw new DumpFailure(`${plainLine(path, Infinity)}: ${masked}. To export only the data, add --omit-acls`)
+      throw new DumpFailure(`${plainValue(path)}: ${masked}. To export only the data, add --omit-acls`)
     counts.nodes += 1
     const begin = pending === undefined ? true : undefined
     if (pending !== undefined) yield pending()
     pending = (count) => showNodeLine(path, node.isNull ? null : node.data, acl, node.stat, { begin, count })
   }
   // `load` rejects empty input.
-  if (pending === undefined) throw new DumpFailure(`${plainLine(root, Infinity)} is ephemeral. Dump a persistent node`)
+  if (pending === undefined) throw new DumpFailure(`${plainValue(root)} is ephemeral. Dump a persistent node`)
   yield pending(counts.nodes)
 }
 

@@ -15,9 +15,8 @@ import { isAnyone, permission } from '../../src/service/acl.js'
 import { fromBase64, isBase64, toBase64 } from '../../src/service/base64.js'
 import { MAX_TTL_MS, ttlMsOf } from '../../src/service/stat.js'
 import type { Stat } from '../../src/service/stat.js'
-import { arrayOf, oneOf, optional, readJson, record, wholeNumber } from '../../src/wire/json.js'
+import { arrayOf, oneOf, optional, readJsonLine, record, wholeNumber } from '../../src/wire/json.js'
 import { textIn } from '../../src/service/utf8.js'
-import { plainLines } from '../../src/wire/plain-text.js'
 
 /** Fields that delimit a dump, so that `zab cli load` detects missing lines. Handwritten files may omit both. */
 export interface Markers {
@@ -92,7 +91,7 @@ export const showNodeLine = (
     ttlMs: ttlMsOf(stat.ephemeralOwner),
     ...markers,
   }
-  return plainLines(JSON.stringify(line)).replaceAll(REPLACEMENT_CHARACTER, '\\ufffd')
+  return JSON.stringify(line).replaceAll(REPLACEMENT_CHARACTER, '\\ufffd')
 }
 
 /** A dump escapes this character, so that it does not look like a decoding error. */
@@ -105,7 +104,7 @@ const isOpen = (acl: readonly Acl[]): boolean =>
 
 /** Parses one line of a dump. Returns Left with an error message if the line is invalid. */
 export const readNodeLine = (text: string): Either<string, StoredNode> => {
-  const line = readJson(nodeLine, text)
+  const line = readJsonLine(nodeLine, text)
   if (isLeft(line)) return line
   const { path, data, base64, acl: texts, kind, ttlMs, begin, count } = line.right
   if ((data === undefined) === (base64 === undefined)) return left('a node must have exactly one of data and base64')

@@ -10,7 +10,7 @@ import type { Settings } from '../../configuration/settings.js'
 import { parse } from '../../configuration/zoo-cfg.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import { ZERO } from '../../core/zxid.js'
-import { showError } from '../../service/configuration/error.js'
+import { errorLines, showError } from '../../service/configuration/error.js'
 import { type Contents, folderIdsIn, textIn } from './contents.js'
 import { folderOf, serverFileOf, SYSTEMD_PATHS } from './layout.js'
 import { type Outcome, refuse } from './refusal.js'
@@ -46,7 +46,7 @@ const readFolder = ({ out }: Contents, id: ServerId, bytes: Uint8Array): Outcome
   const read = editableOf(bytes, file)
   if (isLeft(read)) return refuse('unusable', showError(read.left))
   const parsed = parse(read.right.text, file)
-  if (isLeft(parsed)) return refuse('unusable', parsed.left.map(showError).join('\n'))
+  if (isLeft(parsed)) return refuse('unusable', errorLines(parsed.left).join('\n'))
   const { settings } = parsed.right
   const own = memberOf(settings.ensemble, id)
   return own === undefined || settings.secureClientAddress === undefined || settings.superDigest === undefined

@@ -7,7 +7,7 @@ import { chain, isLeft, map, right } from 'fp-ts/lib/Either.js'
 import { parsePropertiesFile } from '../../configuration/properties-file.js'
 import { checkEncoding } from '../../configuration/text-file.js'
 import type { ServerId } from '../../core/configuration.js'
-import { showError } from '../../service/configuration/error.js'
+import { errorLines, showError } from '../../service/configuration/error.js'
 import { parseId } from '../../service/configuration/server-line.js'
 import { blocksIn, type Contents, folderIdsIn, readContents, textIn } from './contents.js'
 import { type Folder, readFolders, usesSystemdPaths, withLinesOf } from './edited-folders.js'
@@ -136,7 +136,7 @@ const editedSettings = (
 
 const readSettings = (text: string, file: string): Outcome<Values> => {
   const lines = parsePropertiesFile(text, file)
-  if (isLeft(lines)) return refuse('unusable', lines.left.map(showError).join('\n'))
+  if (isLeft(lines)) return refuse('unusable', errorLines(lines.left).join('\n'))
   const wrong = lines.right.find(({ key }) => !isSettingKey(key))
   return wrong === undefined
     ? right(valuesIn(text))

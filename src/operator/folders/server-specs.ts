@@ -98,9 +98,15 @@ export interface HostEntry {
 /** The host that `zab member add` names. */
 export type NewHost = HostEntry & { readonly client: number }
 
+const PORT_ORDER = 'Unlike in a server line, the order is host:clientPort:quorumPort:electionPort'
+
 /** Parses one entry of a host list. */
 export const parseHostEntry = (text: string): Either<string, HostEntry> => {
-  const parsed = parseTypedAddress(text, 3, 'a host such as one.example.org, host:2281 or host:2281:2888:3888')
+  const parsed = parseTypedAddress(
+    text,
+    3,
+    `a host such as one.example.org, host:2281 or host:2281:2888:3888. ${PORT_ORDER}`,
+  )
   if (parsed._tag === 'Left') return parsed
   const { host, ports } = parsed.right
   if (isWildcardHost(host) || !isValidHost(host))
@@ -138,7 +144,7 @@ export const checkAddresses = (specs: readonly ServerSpec[]): string | undefined
     [client, quorum, election].map((port) => `${withBrackets(canonicalHost(host))}:${port}`),
   )
   const duplicate = addresses.find((address, index) => addresses.indexOf(address) !== index)
-  return duplicate && `${duplicate} is used twice. Give one server different ports, as in host:2282:2889:3889`
+  return duplicate && `${duplicate} is used twice. ${PORT_ORDER}. Give each a different port, as in host:2282:2889:3889`
 }
 
 /** Returns an error message if two servers would use the same directories on one host. */

@@ -19,7 +19,7 @@ import { problemOf } from '../../host/runtime/problem.js'
 import { historyIdIn } from '../../server/peers/history-id.js'
 import { epochInId } from '../../server/peers/identity.js'
 import { configurationIn } from '../../service/configuration/data.js'
-import { showError } from '../../service/configuration/error.js'
+import { errorLines } from '../../service/configuration/error.js'
 import { nodeCount } from '../../service/database.js'
 import { showDamage, StorageFailure } from '../../storage/error.js'
 import { writeMissingMyId } from '../../storage/my-id-writer.js'
@@ -82,7 +82,7 @@ export const restore = async (
   const targets: Target[] = []
   for (const zooCfg of request.zooCfgs) {
     const target = await readTarget(host.files, zooCfg, request.readConfiguration)
-    if (isLeft(target)) return left({ code: 'configuration', text: target.left.map(showError).join('\n') })
+    if (isLeft(target)) return left({ code: 'configuration', text: errorLines(target.left).join('\n') })
     targets.push(target.right)
   }
   try {

@@ -16,6 +16,9 @@ const KEY = /^(server|group|weight)\.(.*)$/
 /** Keeps the total weight of a group exact. A total that is rounded down could admit two disjoint quorums (QUO-2). */
 const MAX_WEIGHT = 2 ** 31 - 1
 
+/** One group can have an error for every second character. */
+const MAX_ERRORS = 1000
+
 /** A property and the number N in its key. */
 interface NumberedProperty {
   readonly number: number
@@ -30,7 +33,8 @@ export const parseEnsemble = (
 ): Either<readonly ConfigurationError[], Configuration> => {
   const errors: ConfigurationError[] = []
   const reportError = (property: Property, reason: string, remedy: string): void => {
-    errors.push({ kind: 'Invalid', file, line: property.line, key: property.key, reason, remedy })
+    if (errors.length < MAX_ERRORS)
+      errors.push({ kind: 'Invalid', file, line: property.line, key: property.key, reason, remedy })
   }
   const servers = numberedProperties(properties, 'server', reportError)
   const groups = numberedProperties(properties, 'group', reportError)

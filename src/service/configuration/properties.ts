@@ -24,25 +24,66 @@ export interface WrittenProperty extends Property {
 /** Java rejects a `\u` without four hexadecimal digits. The library would read `C:\users` as `C:users`. */
 const MALFORMED_ESCAPE = /(?<!\\)(?:\\\\)*\\u(?![0-9a-fA-F]{4})/
 
-/** Returns all properties in file order, including duplicate keys. Fails on malformed Unicode escapes. */
+/** The limit for one setting with its continuation lines. Parsing takes sixty times its length in memory. */
+export const MAX_SETTING_LENGTH = 250_000
+
+/** The error for a longer setting. It quotes nothing, because the file may be a secret of another kind. */
+export const SETTING_TOO_LONG = {
+  kind: 'Invalid',
+  key: '',
+  reason: `the setting on this line has more than ${MAX_SETTING_LENGTH} characters`,
+  remedy: 'check that it is the right file',
+} as const
+
+/** A comment, a blank line, or a setting with its continuation lines. */
+export interface LogicalLine {
+  /** The 1-based number of its first line. */
+  readonly line: number
+  /** The text without the last line end. */
+  readonly source: string
+  readonly isSetting: boolean
+}
+
+/** Yields the logical lines in linear time. The text after the last line end counts, even if it is empty. */
+export function* logicalLinesOf(text: string): Generator<LogicalLine, void> {
+  let [start, firstLine, line, isSetting] = [0, 1, 1, false]
+  for (const { 0: lineEnd, index: end } of text.matchAll(/\r\n?|\n|$/g)) {
+    const source = text.slice(start, end)
+    if (line === firstLine) isSetting = /^[ \t\f]*[^ \t\f#!]/.test(source)
+    line += 1
+    if (isSetting && lineEnd !== '' && isContinued(source)) continue
+    yield { line: firstLine, source, isSetting }
+    start = end + lineEnd.length
+    firstLine = line
+  }
+}
+
+/** An odd number of backslashes at the end continues a setting. */
+const isContinued = (source: string): boolean => {
+  let count = 0
+  while (source[source.length - 1 - count] === '\\') count += 1
+  return count % 2 === 1
+}
+
+/** Returns all properties in file order, including duplicate keys. Fails on long settings and malformed Unicode escapes. */
 export const parseProperties = (
   text: string,
   file: string,
 ): Either<readonly ConfigurationError[], readonly WrittenProperty[]> => {
   const properties: WrittenProperty[] = []
   const errors: ConfigurationError[] = []
-  // The library handles line continuations correctly only before LF.
-  const source = text.replaceAll(/\r\n?/g, '\n')
-  let line = 1
-  let offset = 0
-  for (const node of dotProperties.parseLines(source, true)) {
+  for (const { line, source, isSetting } of logicalLinesOf(text)) {
+    if (!isSetting) continue
+    if (source.length > MAX_SETTING_LENGTH) return left([{ ...SETTING_TOO_LONG, file, line }])
+    // The library handles line continuations correctly only before LF.
+    const setting = source.replaceAll(/\r\n?/g, '\n')
+    const [node] = dotProperties.parseLines(setting, true)
     if (!(node instanceof dotProperties.Pair)) continue
     const [start, keyEnd, , end] = node.range
-    for (; offset < start; offset++) if (source[offset] === '\n') line++
-    const raw = source.slice(start, end)
+    const raw = setting.slice(start, end)
     // A line that consists only of continuations is blank.
     if (node.key === '' && node.value === '' && !/[=:]/.test(raw)) continue
-    if (MALFORMED_ESCAPE.test(raw)) errors.push(malformedEscapeError(file, line, source.slice(start, keyEnd)))
+    if (MALFORMED_ESCAPE.test(raw)) errors.push(malformedEscapeError(file, line, setting.slice(start, keyEnd)))
     else properties.push({ key: node.key.trim(), value: node.value.trim(), line, source: raw })
   }
   return errors.length === 0 ? right(properties) : left(errors)

@@ -21,7 +21,7 @@ export const parseTypedAddress = (text: string, maxPorts: number, syntax: string
   const entry = text.trim()
   const split = splitHost(entry)
   const ports = split?.rest.flatMap((field) => parsePort(field) ?? []) ?? []
-  const mistake = mistakeIn(entry)
+  const mistake = mistakeIn(entry, syntax)
   if (mistake !== undefined) return left(`"${entry}" ${mistake}`)
   if (entry === '' || split === undefined) return left(`"${entry}" is not a valid address. Use ${syntax}`)
   if (ports.length < split.rest.length)
@@ -33,9 +33,10 @@ export const parseTypedAddress = (text: string, maxPorts: number, syntax: string
 /** Returns whether the text starts like a URL, such as `zk://` or `http://`. */
 export const isUrl = (text: string): boolean => /^[a-z][a-z\d+.-]*:\/\//i.test(text.trim())
 
-const mistakeIn = (entry: string): string | undefined => {
+const mistakeIn = (entry: string, syntax: string): string | undefined => {
   if (isUrl(entry)) return `is a URL. Remove ${entry.slice(0, entry.indexOf('//') + 2)}, and keep host:port`
   if (entry.startsWith('server.') && entry.includes('=')) return 'is a line of zoo.cfg. Name the host without server.N='
+  if (/:\d+:\d+(?::[a-z]+)?;/.test(entry)) return `has the form of a server line. Use ${syntax}`
   if (/:\d+[\s;]+[^\s;]/.test(entry)) return 'has several addresses. Put commas between them'
   if (/:\d+\//.test(entry)) return `has a path. Remove ${entry.slice(entry.indexOf('/'))}, and keep host:port`
   // The last group of `fd00::1:2181` could be a port or a part of the address.

@@ -83,3 +83,12 @@ describe('host list parsing', () => {
       expect(parseServerSpecs(servers)).toEqual(left(expect.stringContaining(value)))
   })
 })
+
+it.each(['a:2888:3888,b:2888:3888', 'a:2888:3888;2181', 'a:2888:3888:observer'])(
+  'names the order of ports for %s',
+  (hosts) => {
+    expect(parseServerSpecs(hosts)).toMatchObject({
+      left: expect.stringContaining('clientPort:quorumPort:electionPort'),
+    })
+  },
+)

@@ -63,7 +63,8 @@ describe('a report', () => {
 const INVISIBLE = /(?![\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u
 
 describe('untrusted text in a report', () => {
-  const forms = [renderText, renderJson, renderJunit, renderPage, renderStepSummary]
+  // JSON keeps the text, and standard output escapes it.
+  const forms = [renderText, renderJunit, renderPage, renderStepSummary]
 
   it('is printed without control characters or invisible characters', () => {
     for (const results of [hostile, several, bare])
@@ -82,7 +83,7 @@ describe('untrusted text in a report', () => {
   it('is truncated in every format except JSON', () => {
     const long = hostile.filter(({ subject }) => subject.length > 1000)
     expect(long).toHaveLength(3)
-    for (const render of forms.filter((form) => form !== renderJson)) expect(render(long).length).toBeLessThan(40_000)
+    for (const render of forms) expect(render(long).length).toBeLessThan(40_000)
   })
 
   it('cannot inject GitHub workflow commands', () => {

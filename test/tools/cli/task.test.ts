@@ -6,7 +6,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { WriteStream } from 'node:tty'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { colorVerdicts } from '../../../tools/cli/output.js'
+import { printReport } from '../../../tools/cli/output.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { freePort } from '../../support/ports.js'
 import { startZab, zabProgram } from '../../support/zab-process.js'
@@ -55,13 +55,18 @@ describe('Ctrl-C', () => {
 
 describe('the color of verdicts', () => {
   const TEXT = 'held: 3 steps\na.ndjson: violation\n  a lock is held\nincomplete: 5 states'
-  const streamOf = (isTTY: boolean, env: Readonly<Record<string, string>> = {}) => ({
-    isTTY,
-    hasColors: () => WriteStream.prototype.hasColors({ TERM: 'xterm', ...env }),
-  })
+  const printed = async (text: string, isTTY: boolean, env: Readonly<Record<string, string>> = {}): Promise<string> => {
+    const parts: string[] = []
+    await printReport(text, {
+      isTTY,
+      hasColors: () => WriteStream.prototype.hasColors({ TERM: 'xterm', ...env }),
+      write: (part, done) => [parts.push(part), done?.()],
+    })
+    return parts.join('')
+  }
 
-  it('is green, red or yellow on a terminal', () => {
-    expect(colorVerdicts(TEXT, streamOf(true)).split('\n')).toEqual([
+  it('is green, red or yellow on a terminal', async () => {
+    expect((await printed(TEXT, true)).split('\n')).toEqual([
       '\u001b[32mheld\u001b[39m: 3 steps',
       'a.ndjson: \u001b[31mviolation\u001b[39m',
       '  a lock is held',
@@ -69,8 +74,15 @@ describe('the color of verdicts', () => {
     ])
   })
 
-  it('is absent in a pipe and with NO_COLOR', () => {
-    expect(colorVerdicts(TEXT, streamOf(false))).toBe(TEXT)
-    expect(colorVerdicts(TEXT, streamOf(true, { NO_COLOR: '1' }))).toBe(TEXT)
+  it('is absent in a pipe and with NO_COLOR', async () => {
+    expect(await printed(TEXT, false)).toBe(TEXT)
+    expect(await printed(TEXT, true, { NO_COLOR: '1' })).toBe(TEXT)
   })
+
+  it.each(['  value: held', 'a: consistent: violation', '\u001b[32mheld'])(
+    'is absent from the imitation %j',
+    async (text) => {
+      expect(await printed(text, true)).not.toContain('\u001b')
+    },
+  )
 })

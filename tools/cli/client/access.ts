@@ -5,13 +5,13 @@ import { isError } from '../../../src/client/node/index.js'
 import { parseMembersFile } from '../../../src/configuration/members-file.js'
 import { readTextSync } from '../../../src/host/node/small-file.js'
 import { ensembleProperties } from '../../../src/service/configuration/ensemble.js'
-import { showError } from '../../../src/service/configuration/error.js'
-import { plainLines } from '../../../src/wire/plain-text.js'
+import { errorLines } from '../../../src/service/configuration/error.js'
 import type { CommandArguments } from './flags.js'
 import { readAcls, versionOf } from './nodes.js'
 import type { CommandResult, ShellCommand } from './shell-command.js'
 import { UsageError } from './shell-command.js'
-import { aclJson, showAcls, showName, showStat, statJson, withStat } from './show.js'
+import { aclJson, showAcls, showStat, statJson, withStat } from './show.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 import { walk } from '../../transfer/subtree.js'
 
 const getAcl: ShellCommand = {
@@ -75,7 +75,7 @@ const whoami: ShellCommand = {
   arity: [0, 0],
   run: async ({ client, options }) => {
     const clients = await client.whoami(options)
-    const lines = clients.map(({ scheme, user }) => `${showName(scheme)}: ${showName(user)}`)
+    const lines = clients.map(({ scheme, user }) => `${plainValue(scheme)}: ${plainValue(user)}`)
     return { out: ['Auth scheme: User', ...lines].join('\n'), json: { clients } }
   },
 }
@@ -86,7 +86,7 @@ const config: ShellCommand = {
   arity: [0, 0],
   run: async ({ client, options, watch }, args) => {
     const found = await client.config({ ...options, watch: args.flags.has('w') ? watch : undefined })
-    return configurationResult(found, args, args.flags.has('c') ? connectLine(found.text) : plainLines(found.text))
+    return configurationResult(found, args, args.flags.has('c') ? connectLine(found.text) : found.text)
   },
 }
 
@@ -106,7 +106,7 @@ const connectLine = (text: string): string => {
   // In `server.1=host:2888:3888;0.0.0.0:2181`, the client address follows the semicolon.
   const addresses = lines.flatMap((line) => (line.startsWith('server.') ? (line.split(';')[1] ?? []) : []))
   const version = lines.find((line) => line.startsWith('version='))?.slice('version='.length) ?? ''
-  return showName(`${version} ${addresses.join(',')}`)
+  return plainValue(`${version} ${addresses.join(',')}`)
 }
 
 const reconfig: ShellCommand = {
@@ -131,7 +131,7 @@ const reconfig: ShellCommand = {
       { members, joining, leaving: leaving?.map(Number), version: zxidOf(flags.get('v')) },
       options,
     )
-    return configurationResult(changed, args, `Committed new configuration:\n${plainLines(changed.text)}`)
+    return configurationResult(changed, args, `Committed new configuration:\n${changed.text}`)
   },
 }
 
@@ -147,7 +147,7 @@ const zxidOf = (text: string | undefined) => {
 const membersIn = (file: string): readonly string[] => {
   const text = readTextSync(file)
   const members = isLeft(text) ? left([text.left]) : parseMembersFile(text.right, file)
-  if (isLeft(members)) throw new UsageError(`-file ${members.left.map(showError).join('\n')}`)
+  if (isLeft(members)) throw new UsageError(`-file ${errorLines(members.left).join('\n')}`)
   return ensembleProperties(members.right).map((entry) => entry.join('='))
 }
 

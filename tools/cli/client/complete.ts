@@ -1,7 +1,7 @@
 /** Tab completion for command names and znode paths. */
 import type { Client } from '../../../src/client/node/index.js'
 import { commandNames } from './shell.js'
-import { showName } from './show.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 
 /** The result that Node's readline expects: the candidates, and the text that they would replace. */
 export type TabCompletion = [readonly string[], string]
@@ -19,7 +19,7 @@ export const complete = async (client: Pick<Client, 'children'> | undefined, lin
   const names = await client.children(parent === '' ? '/' : parent, { timeoutMs: TIMEOUT_MS }).catch(() => [])
   const paths = names
     // Skip names that would need quoting or escaping.
-    .filter((name) => showName(name) === name && !/[\s"']/.test(name))
+    .filter((name) => plainValue(name) === name && !/[\s"']/.test(name))
     .map((name) => `${parent}/${name}`)
     .filter((path) => path.startsWith(word))
   return [paths.sort().slice(0, MAX_COMPLETIONS), word]

@@ -6,12 +6,15 @@ import { type Either, getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.j
 import type { ClientCredential, ClientTls, ConnectOptions } from '../../../src/client/node/index.js'
 import { dialByTls } from '../../../src/client/node/tls.js'
 import type { Transport } from '../../../src/host/transport.js'
-import { linesWithText } from '../../../src/configuration/text-file.js'
+import { clientLoginOf } from '../../../src/configuration/client-login.js'
+import { clientTlsOf } from '../../../src/configuration/client-tls.js'
+import { firstLinesWithText, isQuoted } from '../../../src/configuration/text-file.js'
 import type { TlsSettings } from '../../../src/configuration/tls-settings.js'
 import { readStrictTextSync, readTextSync } from '../../../src/host/node/small-file.js'
-import { type ConfigurationError, showError } from '../../../src/service/configuration/error.js'
+import { type ConfigurationError, errorLines, showError } from '../../../src/service/configuration/error.js'
 import { isRoot } from '../../../src/transport/node/tls/trust.js'
 import { type ClientFile, readClientFile } from './client-file.js'
+import type { JavaOptions } from './java-options.js'
 
 export interface TlsFlags {
   readonly tlsCa?: string | Buffer
@@ -46,31 +49,46 @@ export interface ClientFileFlags {
  * to its own certificate and servers, so any of those flags disables the password.
  *
  * @param isNeeded false if the other flags make the command ignore the file
+ * @param javaOptions returns the system properties of zkCli.sh, which supply what the file omits
  */
-export const withClientFile = (command: Command, isNeeded: () => boolean = () => true): Command =>
-  command
+export const withClientFile = (
+  command: Command,
+  isNeeded: () => boolean = () => true,
+  javaOptions: () => Promise<JavaOptions> = async () => right([]),
+): Command => {
+  let isSupplied = false
+  const orFail = (origin: string) =>
+    getOrElseW((errors: ConfigurationError | readonly ConfigurationError[]): never =>
+      command.error(`error: ${origin}${errorLines([errors].flat()).join('\n')}`),
+    )
+  return command
     .option('--client <file>', 'connect as this client file says (default: $ZAB_CLIENT)')
     .hook('preAction', async () => {
+      // The hook runs again for a subcommand.
+      if (isSupplied || !isNeeded()) return
+      isSupplied = true
       const flags = command.opts<AccessFlags & ClientFileFlags>()
       const name = flags.client ?? process.env['ZAB_CLIENT'] ?? ''
-      if (name === '' || flags.clientFile !== undefined || !isNeeded()) return
-      const orFail = getOrElseW((errors: ConfigurationError | readonly ConfigurationError[]): never => {
-        const origin = flags.client === undefined ? 'ZAB_CLIENT' : '--client'
-        return command.error(`error: ${origin}: ${[errors].flat().map(showError).join('\n')}`)
-      })
-      const file = orFail(readClientFile(name))
+      const [ofJava, ofFile] = [orFail(''), orFail(flags.client === undefined ? 'ZAB_CLIENT: ' : '--client: ')]
+      const options = ofJava(await javaOptions())
+      const file = name === '' ? undefined : ofFile(readClientFile(name, options))
+      const tls = file === undefined ? ofJava(clientTlsOf([], '', (store) => store, options)) : file.tls
       const hasOwnIdentity = [flags.auth, flags.passwordFile, flags.tlsCa, flags.tlsKey].some(
         (flag) => flag !== undefined,
       )
-      const { auth, passwordFile } = hasOwnIdentity ? { auth: undefined, passwordFile: undefined } : file
+      const { auth, passwordFile } = (hasOwnIdentity ? undefined : file) ?? {}
+      const given = auth === undefined ? flags.auth : collectCredential(auth, [])
+      const hasLogin = given?.some(({ scheme }) => scheme === 'sasl') === true
+      const login = hasLogin ? undefined : ofJava(clientLoginOf(options, file?.lines ?? [], readTextSync))
       const supplied = {
-        ...(file.tls && orFail(await loadTls(file.tls, flags))),
-        ...(auth !== undefined && { auth: collectCredential(auth, []) }),
-        ...(passwordFile !== undefined && { passwordFile: orFail(readPassword(passwordFile)) }),
+        ...(tls && (file ? ofFile : ofJava)(await loadTls(tls, flags))),
+        auth: login === undefined ? given : collectCredential(`sasl:${login}`, given),
+        ...(passwordFile !== undefined && { passwordFile: ofFile(readPassword(passwordFile)) }),
         clientFile: file,
       }
-      for (const [flag, value] of Object.entries(supplied)) command.setOptionValue(flag, value)
+      for (const [flag, value] of Object.entries(supplied)) if (value !== undefined) command.setOptionValue(flag, value)
     })
+}
 
 /** Reads the stores of a client file as a server reads its own. Skips a store that a flag replaces. */
 const loadTls = async (
@@ -130,8 +148,8 @@ export const passwordProblem = ({ auth = [], passwordFile }: AuthFlags): string 
 }
 
 /** Adds the client file, and the authentication and TLS options, to a command. */
-export const withAccess = (command: Command): Command =>
-  withTls(withAuth(withClientFile(command), 'digest:user:password or sasl:user:password'))
+export const withAccess = (command: Command, javaOptions?: () => Promise<JavaOptions>): Command =>
+  withTls(withAuth(withClientFile(command, undefined, javaOptions), 'digest:user:password or sasl:user:password'))
 
 /** Returns the credentials, with missing passwords filled in. `passwordFile` holds the content of the file. */
 export const credentialsOf = ({ auth = [], passwordFile }: AuthFlags): readonly ClientCredential[] =>
@@ -178,9 +196,10 @@ const collectCredential = (text: string, before: readonly TextCredential[] | und
 const readPassword = (file: string): Either<ConfigurationError, string> => {
   const text = readStrictTextSync(file)
   if (isLeft(text)) return text
-  const [password, ...others] = linesWithText(text.right)
+  const [password, ...others] = firstLinesWithText(text.right)
   if (password === undefined) return left({ ...NO_PASSWORD, file })
-  return others.length > 0 || password !== password.trim() ? left({ ...AMBIGUOUS_PASSWORD, file }) : right(password)
+  const isAmbiguous = others.length > 0 || password !== password.trim() || isQuoted(password)
+  return isAmbiguous ? left({ ...AMBIGUOUS_PASSWORD, file }) : right(password)
 }
 
 /** A server accepts any digest password, so a misread one would select another identity without an error. */
@@ -195,7 +214,7 @@ const NO_PASSWORD = {
 const AMBIGUOUS_PASSWORD = {
   ...NO_PASSWORD,
   kind: 'Invalid',
-  reason: 'the file has a second line, or spaces around the password',
+  reason: 'the file has a second line, or spaces or quotation marks around the password',
   remedy: 'remove them. If they belong to the password, pass it as --auth scheme:user:password',
 } as const
 

@@ -8,7 +8,7 @@ import { QUOTA_PATH } from '../../../src/service/path.js'
 import { parseMemberLine } from '../../../src/service/configuration/server-line.js'
 import { EXIT } from '../exit-code.js'
 import { UsageError } from './shell-command.js'
-import { showName } from './show.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 
 /** The failed command, its first path argument and optionally all its arguments. */
 export interface FailedCommand {
@@ -33,13 +33,13 @@ export const failureOf = (error: unknown, failed: FailedCommand): Failure => {
   const isRefusedByClient = outcome === 'unsent' && CLIENT_SIDE_CODES.some((each) => each === code)
   const shellMessage = isRefusedByClient
     ? undefined
-    : messageFor(code, { ...failed, path: showName(error.path ?? failed.path) })
+    : messageFor(code, { ...failed, path: plainValue(error.path ?? failed.path) })
   return {
     text:
       // An `unknown` outcome means that the request was sent, but no response arrived.
       outcome === 'unknown'
         ? [shellMessage ?? code, reason ?? [], UNKNOWN_OUTCOME_HINT].flat().join('; ')
-        : (shellMessage ?? showName(message)),
+        : (shellMessage ?? plainValue(message)),
     exitCode: outcome === 'unknown' ? EXIT.unknown : EXIT.violated,
     json: { error: code, outcome, path: error.path, message },
   }
@@ -71,7 +71,7 @@ const serverLineHint = (words: readonly string[]): string | undefined => {
     .flatMap((word) => word.split(','))
     .filter((line) => line.trim().startsWith('server.') && line.includes('='))
   const [problem] = lefts(lines.map(parseMemberLine))
-  return problem && `; ${showName(problem.reason)}; ${problem.remedy}`
+  return problem && `; ${plainValue(problem.reason)}; ${problem.remedy}`
 }
 
 /** Returns the zkCli.sh text and a suggested fix for an error code, or undefined if the code has no such text. */

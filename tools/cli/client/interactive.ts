@@ -1,10 +1,12 @@
 /** Runs the shell interactively, for one command, or for a script on standard input. */
 import type { Interface } from 'node:readline'
-import { clearLine, createInterface, cursorTo } from 'node:readline'
+import { createInterface } from 'node:readline'
 import { STANDARD_INPUT } from '../../../oracle/runners/lines.js'
 import { InputError } from '../../../src/host/small-file.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 import { EXIT } from '../exit-code.js'
 import { printText, reportUsageError } from '../output.js'
+import { draw, lineEditorOutput } from '../terminal.js'
 import { complete } from './complete.js'
 import { historyFileName, MAX_HISTORY_LINES, openHistory } from './history-file.js'
 import { linesUntil } from './input.js'
@@ -125,9 +127,10 @@ const runCommands = async (
 const openLineEditor = (shell: Shell, history: readonly string[]): Interface =>
   createInterface({
     input: process.stdin,
-    output: process.stdout,
+    output: lineEditorOutput(process.stdout),
     terminal: true,
-    history: [...history],
+    // A command that needs escapes would no longer be the same command.
+    history: history.filter((line) => plainValue(line) === line),
     historySize: MAX_HISTORY_LINES,
     removeHistoryDuplicates: true,
     completer: (line: string, done: (error: null, completion: [string[], string]) => void) => {
@@ -144,7 +147,7 @@ const discardTypedText = (editor: Interface): void => {
 
 /** Returns a zkCli.sh prompt with the hosts, the connection state and the number of the next command. */
 const promptOf = ({ hosts, client, count }: Shell): string =>
-  `[zk: ${hosts}(${(client?.state ?? 'closed').toUpperCase()}) ${count}] `
+  `[zk: ${plainValue(hosts)}(${(client?.state ?? 'closed').toUpperCase()}) ${count}] `
 
 /** Prints asynchronous output without disturbing the line that the user is typing. */
 class Terminal {
@@ -169,11 +172,7 @@ class Terminal {
 
   /** Erases the input line if the prompt is showing, writes the text, and draws that line again. */
   writeAbove(text: string): void {
-    if (this.editor !== undefined) {
-      cursorTo(process.stdout, 0)
-      clearLine(process.stdout, 0)
-    }
-    process.stdout.write(text)
+    draw(process.stdout, this.editor === undefined ? [text] : [{ kind: 'EraseLine' }, text])
     const preservesCursor = true
     this.editor?.prompt(preservesCursor)
   }

@@ -5,7 +5,7 @@
  * connection lost.
  */
 import { statSync } from 'node:fs'
-import { showName } from './show.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { printText, reportUsageError } from '../output.js'
@@ -91,7 +91,7 @@ const conflictPolicyOf = ({ overwrite, skipExisting }: LoadFlags): 'overwrite' |
 /** Warns that a loaded node seems to be sequential, because loading does not restore its parent's counter. */
 const warnAboutSequenceCounters = (path: string): void => {
   process.stderr.write(
-    `warning: ${showName(path)} looks like a sequential node, but sequence counters are not restored. ` +
+    `warning: ${plainValue(path)} looks like a sequential node, but sequence counters are not restored. ` +
       'New sequential nodes may sort before loaded ones or fail with NODEEXISTS. See docs/client.md\n',
   )
 }

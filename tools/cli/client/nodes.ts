@@ -7,7 +7,8 @@ import { failureOf } from './errors.js'
 import type { CommandArguments } from './flags.js'
 import type { CommandResult, CommandContext, ShellCommand } from './shell-command.js'
 import { UsageError, numberOf } from './shell-command.js'
-import { showData, showName, showNames, showStat, statJson, withStat } from './show.js'
+import { showData, showNames, showStat, statJson, withStat } from './show.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 import { childrenOf, deleteSubtree, join, walk } from '../../transfer/subtree.js'
 import { dataJson } from '../../transfer/node-line.js'
 
@@ -59,7 +60,7 @@ const listRecursively = async (context: CommandContext, args: CommandArguments):
   for await (const { path, node } of walk(root, childrenIfPermitted, (names) => names))
     for (const name of node.toSorted()) paths.push(join(path, name))
   return {
-    out: paths.map(showName).join('\n'),
+    out: paths.map(plainValue).join('\n'),
     errors: [...refused.values()],
     json: { path: root, paths, refused: [...refused.keys()] },
   }
@@ -129,7 +130,7 @@ const create: ShellCommand = {
       ...(ttlMs === undefined ? {} : { ttlMs }),
       ...(acl === undefined ? {} : { acl: readAcls(acl, QUOTING_HINT) }),
     })
-    return { note: `Created ${showName(createdPath)}`, json: { path: createdPath } }
+    return { note: `Created ${plainValue(createdPath)}`, json: { path: createdPath } }
   },
 }
 

@@ -8,7 +8,8 @@ import { createQuota, deleteQuota, limitsOf, NO_QUOTA, parseQuota, updateQuota }
 import type { CommandArguments } from './flags.js'
 import type { ShellCommand } from './shell-command.js'
 import { UsageError, numberOf } from './shell-command.js'
-import { showData, showName } from './show.js'
+import { showData } from './show.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 
 const FLAGS: readonly (readonly [flag: string, limit: keyof Quota])[] = [
   ['n', 'count'],
@@ -53,7 +54,7 @@ const listquota: ShellCommand = {
     const path = pathOf(args)
     const note = `absolute path is ${QUOTA_PATH}${path}/${LIMITS}`
     const limits = await limitsOf(client, path, options)
-    if (limits === undefined) return { note: `${note}\nquota for ${showName(path)} does not exist.`, json: { path } }
+    if (limits === undefined) return { note: `${note}\nquota for ${plainValue(path)} does not exist.`, json: { path } }
     const out = `Output quota for ${path} ${showData(limits)}`
     const json = { path, quota: parseQuota(limits.data) }
     const statsPath = `${QUOTA_PATH}${path}/${STATS}`

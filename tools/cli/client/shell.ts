@@ -13,7 +13,7 @@ import { open, resolveHosts } from './open.js'
 import { quotaCommands } from './quota.js'
 import type { CommandResult, ShellCommand } from './shell-command.js'
 import { UsageError } from './shell-command.js'
-import { showJson, showName } from './show.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 
 export interface ShellOptions {
   readonly hosts: string
@@ -120,7 +120,7 @@ export class Shell {
   ): Promise<CommandResult> {
     const command = Object.hasOwn(commands, name) ? commands[name] : undefined
     if (command === undefined)
-      throw new UsageError(`Command not found: ${showName(name)}; ${HINTS.get(name) ?? 'type help to list commands'}`)
+      throw new UsageError(`Command not found: ${plainValue(name)}; ${HINTS.get(name) ?? 'type help to list commands'}`)
     const parsed = argumentsOf(command.flags ?? {}, rest)
     if (isLeft(parsed)) throw new UsageError(`${parsed.left}\n${name} ${command.usage}`)
     const args = withOldWatch(name, parsed.right)
@@ -129,7 +129,7 @@ export class Shell {
     if (args.words.length < min) throw new UsageError(`${name} ${command.usage}`)
     if (extra !== undefined)
       throw new UsageError(
-        `${name} ${command.usage}\nUnexpected argument: ${showName(extra)}. ${adviceFor(command, extra)}`,
+        `${name} ${command.usage}\nUnexpected argument: ${plainValue(extra)}. ${adviceFor(command, extra)}`,
       )
     checkPath(command, args.words[0])
     if (this.client === undefined) throw new UsageError('Not connected; use connect host:port')
@@ -146,7 +146,7 @@ export class Shell {
     signal?: AbortSignal,
   ): Promise<CommandResult | number> {
     if (extra !== undefined && name !== 'connect')
-      throw new UsageError(`Unexpected argument: ${showName(extra)}; remove it`)
+      throw new UsageError(`Unexpected argument: ${plainValue(extra)}; remove it`)
     switch (name) {
       case 'close':
         await this.close()
@@ -179,7 +179,7 @@ export class Shell {
   /** Sets the servers for the next connection. Throws a UsageError for an invalid connect string. */
   private setHosts(text: string): void {
     const resolved = resolveHosts(text, this.options.listedHosts)
-    if (isLeft(resolved)) throw new UsageError(showName(resolved.left))
+    if (isLeft(resolved)) throw new UsageError(plainValue(resolved.left))
     this.options = { ...this.options, hosts: showConnectString(resolved.right) }
   }
 
@@ -207,7 +207,7 @@ export class Shell {
 
   /** Prints a command's result as JSON or as text. */
   private async show({ errors = [], out, note, json }: CommandResult, isJson: boolean): Promise<void> {
-    if (isJson) return this.options.print(showJson(json))
+    if (isJson) return this.options.print(JSON.stringify(json))
     if (note !== undefined) await this.options.note(note)
     if (out !== undefined) await this.options.print(out)
     // Print errors last, so that long output does not scroll them off the screen.
@@ -218,7 +218,7 @@ export class Shell {
   private async fail(error: unknown, isJson: boolean, command = '', words: readonly string[] = []): Promise<number> {
     const path = words.find((argument) => argument.startsWith('/')) ?? '/'
     const { text, exitCode, json } = failureOf(error, { command, path, words })
-    await (isJson ? this.options.print(showJson(json)) : this.options.note(text))
+    await (isJson ? this.options.print(JSON.stringify(json)) : this.options.note(text))
     return exitCode
   }
 
@@ -226,10 +226,10 @@ export class Shell {
   private readonly onWatchEvent = ({ type, path }: WatchedEvent): void => {
     if (!this.printsWatches || type === 'SessionEnded') return
     // zkCli.sh shows a reconnect as an event without a type or a path.
-    const event = type === 'Reconnected' ? 'type:None path:null' : `type:${type} path:${showName(path)}`
+    const event = type === 'Reconnected' ? 'type:None path:null' : `type:${type} path:${plainValue(path)}`
     void this.options.print(
       this.options.isJson
-        ? showJson({ event: type, path })
+        ? JSON.stringify({ event: type, path })
         : `\nWATCHER::\n\nWatchedEvent state:SyncConnected ${event}`,
     )
   }
@@ -279,7 +279,7 @@ const help = (): string =>
  */
 const checkPath = ({ usage }: ShellCommand, path: string | undefined): void => {
   if (!/(?:^|[\s[])path/.test(usage) || path === undefined) return
-  if (!path.startsWith('/')) throw new UsageError(`Path must start with / character: ${showName(path)}`)
+  if (!path.startsWith('/')) throw new UsageError(`Path must start with / character: ${plainValue(path)}`)
   if (path.length > 1 && path.endsWith('/'))
-    throw new UsageError(`Path must not end with / character: ${showName(path)}`)
+    throw new UsageError(`Path must not end with / character: ${plainValue(path)}`)
 }

@@ -1,12 +1,10 @@
-/**
- * Formats values as zkCli.sh text and as JSON. Control characters from the server are always escaped (plain-text.ts).
- */
+/** Formats values as zkCli.sh text and as JSON. */
 import type { NodeContent, Stat } from '../../../src/client/api/index.js'
 import { showAcl, showPermissions } from '../../../src/client/acl-text.js'
 import { fromBigInt, show, toHex } from '../../../src/core/zxid.js'
 import type { Acl } from '../../../src/service/acl.js'
 import { showSessionId } from '../../../src/service/session.js'
-import { plainLine, plainLines } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 
 /** Formats a stat with one field per line. */
 export const showStat = (stat: Stat): string =>
@@ -37,28 +35,22 @@ export const showTime = (timeMs: number): string => {
   return `${weekday} ${month} ${day} ${clock} ${zone} ${time.getFullYear()}`
 }
 
-/** Decodes node data as UTF-8 and escapes control characters, except newlines and tabs. */
+/** Decodes node data as UTF-8. */
 export const showData = ({ data, isNull }: Pick<NodeContent, 'data' | 'isNull'>): string =>
-  isNull ? 'null' : plainLines(new TextDecoder().decode(data))
-
-/** Formats a name as one escaped line, without truncating it. */
-export const showName = (name: string): string => plainLine(name, Infinity)
+  isNull ? 'null' : new TextDecoder().decode(data)
 
 /** Formats names as `[a, b]`. */
-export const showNames = (names: readonly string[]): string => `[${names.map(showName).join(', ')}]`
+export const showNames = (names: readonly string[]): string => `[${names.map(plainValue).join(', ')}]`
 
 /** Formats an ACL as `getAcl` prints it, with two lines per entry. */
 export const showAcls = (acls: readonly Acl[]): string =>
   acls
-    .map(({ id, permissions }) => `'${showName(id.scheme)},'${showName(id.id)}\n: ${showPermissions(permissions)}`)
+    .map(({ id, permissions }) => `'${plainValue(id.scheme)},'${plainValue(id.id)}\n: ${showPermissions(permissions)}`)
     .join('\n')
 
 /** Appends the stat to `text` if the user passed `-s`. */
 export const withStat = (text: string, stat: Stat, includesStat: boolean): string =>
   includesStat ? `${text}${text === '' ? '' : '\n'}${showStat(stat)}` : text
-
-/** Formats a value as one line of JSON, with terminal control characters escaped. */
-export const showJson = (value: unknown): string => plainLines(JSON.stringify(value))
 
 /** Converts a stat to JSON, with zxids as `epoch:counter`. */
 export const statJson = (stat: Stat): unknown => ({

@@ -16,12 +16,14 @@ import type { ShellSettings } from '../client/interactive.js'
 import type { AccessFlags, ClientFileFlags } from '../client/credentials.js'
 import { accessOf, withAccess } from '../client/credentials.js'
 import { addDump } from '../client/dump.js'
+import { readJavaOptions } from '../client/java-options.js'
 import { addLoad } from '../client/load.js'
 import { resolveHosts } from '../client/open.js'
 import type { Target } from '../client/transfer.js'
 
 interface CliFlags extends AccessFlags, ClientFileFlags {
   readonly json?: true
+  readonly fromEnv?: true
   /** In milliseconds. */
   readonly sessionTimeout?: number
 }
@@ -43,6 +45,7 @@ export const addCli: AddCommand = (program, finish) => {
     .argument('[command...]', 'command to run (default: start an interactive shell)')
     .option('--json', 'print each result as a JSON object')
     .addOption(durationOption('--session-timeout', 'session timeout to request from the server'))
+    .option('--from-env', "also read Java options from the image's java.env")
     .passThroughOptions()
   acceptZkCliFlags(command)
   let hosts: string | undefined
@@ -58,7 +61,8 @@ export const addCli: AddCommand = (program, finish) => {
     hosts = first
     await subcommand.parseAsync(words.slice(1), { from: 'user' })
   })
-  withExample(withAccess(command), 'zab cli 127.0.0.1:2181 ls -R /')
+  withAccess(command, () => readJavaOptions(command.opts<CliFlags>().fromEnv === true))
+  withExample(command, 'zab cli 127.0.0.1:2181 ls -R /')
 }
 
 /** Accepts the options of zkCli.sh. Commander cannot define a long option with a single dash. */

@@ -6,7 +6,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { showError } from '../../../src/service/configuration/error.js'
+import { errorLines } from '../../../src/service/configuration/error.js'
 import { readStartConfiguration } from '../../../src/shell/read-configuration.js'
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
@@ -95,7 +95,7 @@ const findZooCfgs = async ({ config, fromEnv }: Flags): Promise<Either<string, r
   if ((config === undefined) === (fromEnv === undefined)) return left('pass either --config <zoo.cfg> or --from-env')
   if (config !== undefined) return right(config.flatMap((name) => (existsSync(name) ? [name] : name.split(','))))
   const written = await enterImage(undefined, 'later', dataOwnerOf(process.env))
-  return isLeft(written) ? left(written.left.map(showError).join('\n')) : right([written.right])
+  return isLeft(written) ? left(errorLines(written.left).join('\n')) : right([written.right])
 }
 
 const summaryOf = ({ backupZxid, leftOut, replacedZxid, servers: _servers, zxid, ...rest }: Restored): object => ({

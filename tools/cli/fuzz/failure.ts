@@ -18,6 +18,7 @@ import type { Shrinking } from '../../../simulation/fuzzing/fuzz.js'
 import type { Bug } from '../../../simulation/museum/bug.js'
 import { actionNames } from '../../../simulation/refinement/mapping.js'
 import { linesWithoutClauses } from '../../../simulation/refinement/violation.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
 import { ADVICE, DEFINITIONS, explainUnchecked } from '../../../oracle/node/properties.js'
 import { numberItems } from '../../../oracle/node/report.js'
 import type { ClauseId } from '../../../src/core/clause.js'
@@ -151,7 +152,7 @@ const MAX_COMMANDS = 40
 
 /** Returns the last commands with their numbers. If the trace shows the final write of a run, explains that write. */
 const scheduleOf = ({ account: { commands, summary }, commandsBefore }: Failure): readonly string[] => {
-  const numbered = commands.map((command, index) => `${String(index + 1).padStart(4)}. ${command}`)
+  const numbered = commands.map((command, index) => `${String(index + 1).padStart(4)}. ${plainValue(command)}`)
   const omitted = commands.length - MAX_COMMANDS
   return [
     commandsBefore === commands.length

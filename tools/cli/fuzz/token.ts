@@ -19,9 +19,9 @@ export const packToken = (scenario: Replayable): string => {
   return PREFIX + deflateRawSync(json, { level: 9 }).toString('base64url')
 }
 
-/** Decodes a replay token or its plain JSON form. Returns Left with an error message for invalid input. */
+/** Decodes a replay token or its plain JSON form. Returns Left for invalid input. The reader of JSON names a comment. */
 export const unpackToken = (text: string): Either<string, Replayable> =>
-  pipe(text.startsWith('{') ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))
+  pipe(/^(?:[{[#]|\/[/*])/.test(text) ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))
 
 const parse = (json: string): Either<string, Replayable> =>
   isHostJson(json) ? readJson(hostSchedule, json) : parseScenario(json)

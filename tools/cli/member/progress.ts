@@ -7,7 +7,8 @@ import { nameOf } from '../../../src/operator/members/refusal.js'
 import { showDuration } from '../../../src/text/quantities.js'
 import { showInstallation } from '../init/report.js'
 import { zabCommand } from '../invocation.js'
-import { makeProgressLine, type Output } from '../progress-line.js'
+import { makeProgressLine } from '../progress-line.js'
+import type { Output } from '../terminal.js'
 import { showLines } from '../status/show.js'
 
 export interface Display {

@@ -1,7 +1,7 @@
 /** Displays an ensemble's status as a live table, as log lines or as JSON lines. */
 import { alignColumns } from '../../../src/text/tables.js'
-import { plainLine, plainLines } from '../../../src/wire/plain-text.js'
-import type { Output } from '../progress-line.js'
+import { plainValue } from '../../../src/wire/plain-text.js'
+import { draw, type Output } from '../terminal.js'
 import type { Status } from './status.js'
 
 export type ScreenKind = 'terminal' | 'lines' | 'json'
@@ -13,19 +13,18 @@ export interface Screen {
   readonly show: (statuses: readonly Status[]) => void
 }
 
-/** Creates a display of the given kind. Control characters in server responses and logs are escaped. */
+/** Creates a display of the given kind. */
 export const makeScreen = (output: Output, kind: ScreenKind): Screen => {
   switch (kind) {
     case 'terminal':
       return makeTerminal(output)
     case 'lines':
       return {
-        report: (_, text) => output.write(plainLines(`${text}\n`)),
-        show: whenChanged((status) => output.write(plainLines(`${renderChange(status)}\n`))),
+        report: (_, text) => output.write(`${text}\n`),
+        show: whenChanged((status) => output.write(`${renderChange(status)}\n`)),
       }
     case 'json': {
-      const print = (value: Readonly<Record<string, unknown>>): unknown =>
-        output.write(plainLines(`${JSON.stringify(value)}\n`))
+      const print = (value: Readonly<Record<string, unknown>>): unknown => output.write(`${JSON.stringify(value)}\n`)
       return {
         report: (event, text, facts = {}) => print({ event, text, ...facts }),
         show: whenChanged((status) => print({ event: 'status', ...status })),
@@ -45,30 +44,24 @@ const whenChanged = (print: (status: Status) => unknown): Screen['show'] => {
   }
 }
 
-/** The maximum row length, which exceeds any realistic terminal width. */
-const ROW_CHARACTERS = 1_000
-
-const CLEAR_BELOW = '\u001b[0J'
-
 /** Creates a display that keeps the table at the bottom and prints messages above it. */
 const makeTerminal = (output: Output): Screen => {
   let table: readonly string[] = []
   let drawnRows = 0
   /** Moves the cursor up over the previous table and erases it. Then prints the text `above` and the current table. */
-  const draw = (above: string): void => {
-    const up = drawnRows === 0 ? '' : `\u001b[${drawnRows}A`
+  const redraw = (above: string): void => {
     const width = output.columns ?? 80
     // Truncate each line, because wrapping would make the next redraw start on the wrong row.
     const lines = table.map((line) => `${line.slice(0, width - 1)}\n`)
-    output.write(`${up}\r${CLEAR_BELOW}${above}${lines.join('')}`)
+    draw(output, [{ kind: 'EraseRows', above: drawnRows }, above, ...lines])
     drawnRows = table.length
   }
   return {
-    report: (_, text) => draw(plainLines(`${text}\n`)),
+    report: (_, text) => redraw(`${text}\n`),
     show: (statuses) => {
-      const rows = renderTable(statuses).map((row) => plainLine(row, ROW_CHARACTERS))
+      const rows = renderTable(statuses).map(plainValue)
       table = statuses.length === 0 ? [] : ['', ...rows]
-      draw('')
+      redraw('')
     },
   }
 }

@@ -7,7 +7,7 @@ import type { ConfigurationError } from '../../../service/configuration/error.js
 import { problemOf } from '../../../host/runtime/problem.js'
 import { smallFiles } from '../../../host/node/small-file.js'
 import { readBytes, readText } from '../../../host/small-file.js'
-import { checkEncoding, decodeText, linesWithText } from '../../../configuration/text-file.js'
+import { checkEncoding, decodeText, firstLinesWithText } from '../../../configuration/text-file.js'
 import { opensslNames } from '../../../configuration/cipher-suites.js'
 import { loadSubjectParser, showSubject } from './names.js'
 import { checkOwnCertificate } from './own-certificate.js'
@@ -176,7 +176,7 @@ const readStore = async (file: StoreFile): Promise<Either<StoreProblem, Store>> 
 const passwordOf = async ({ password, passwordPath }: StoreFile): Promise<Either<ConfigurationError, string>> => {
   if (passwordPath === undefined) return right(password?.reveal() ?? '')
   const text = await readText(smallFiles, passwordPath)
-  return isLeft(text) ? text : checkEncoding(linesWithText(text.right).join('\n'), passwordPath)
+  return isLeft(text) ? text : checkEncoding(firstLinesWithText(text.right).join('\n'), passwordPath)
 }
 
 /** Detects the format from the contents, because most `.jks` files now contain PKCS#12. */

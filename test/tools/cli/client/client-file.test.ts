@@ -1,9 +1,9 @@
-/** Tests the client files of `zab init`, and the flags that they supply. */
+/** Tests the client files of `zab init`, Java's options, and the flags that both supply. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { chmodSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Command } from 'commander'
-import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { connect } from '../../../../src/client/node/index.js'
 import { readClientFile } from '../../../../tools/cli/client/client-file.js'
 import {
@@ -13,6 +13,7 @@ import {
   credentialsOf,
   withAccess,
 } from '../../../../tools/cli/client/credentials.js'
+import { readJavaOptions } from '../../../../tools/cli/client/java-options.js'
 import { addInit } from '../../../../tools/cli/commands/init.js'
 import { ADMIN } from '../../../../src/operator/folders/settings.js'
 import { Authority, storeAt } from '../../../support/certificates.js'
@@ -33,8 +34,14 @@ beforeAll(() => runCommand(addInit, ['init', '--hosts', 'a,[::1]', '--out-dir', 
 const parse = async (variable: string, ...args: readonly string[]) => {
   vi.stubEnv('ZAB_CLIENT', variable)
   onTestFinished(() => void vi.unstubAllEnvs())
-  const command = new Command().exitOverride().configureOutput({ writeErr: () => undefined })
-  await withAccess(command.action(() => undefined)).parseAsync([...args], { from: 'user' })
+  const command = new Command()
+    .argument('[place]')
+    .exitOverride()
+    .configureOutput({ writeErr: () => undefined })
+  await withAccess(
+    command.action(() => undefined),
+    () => readJavaOptions(args.includes('image')),
+  ).parseAsync([...args], { from: 'user' })
   return command.opts<AccessFlags & ClientFileFlags>()
 }
 
@@ -150,4 +157,65 @@ it('connects with a file of zkCli.sh, and obeys its password and its TLS keys', 
   const otherSuite = `ciphersuites=${SUITE.replace('128_GCM_SHA256', '256_GCM_SHA384')}`
   for (const line of ['hostnameVerification=true', 'protocol=TLSv1.3', 'crl=true', otherSuite])
     expect(await isServed(...working, line), line).toBe(false)
+})
+
+describe("Java's options", () => {
+  const TLS = '-Dzookeeper.client.secure=true'
+  const keyStore = (name: string): string => `-Dzookeeper.ssl.keyStore.location=${inClients(name)}`
+  const jaas = (text: string): string => `-Djava.security.auth.login.config=${fileWith(text)}`
+  const login = (section: string, options: string): string => jaas(`${section} { a.Module required ${options}; };`)
+  const BOB = 'username="bob" password="a:b"'
+
+  const parseWith = (variables: Readonly<Record<string, string>>, ...args: readonly string[]) => {
+    vi.unstubAllEnvs()
+    for (const [name, text] of Object.entries(variables)) vi.stubEnv(name, text)
+    return parse('', ...args)
+  }
+
+  it.each(['CLIENT_JVMFLAGS', 'JVMFLAGS', 'JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS'])(
+    'give TLS and a login in %s',
+    async (variable) => {
+      const flags = await parseWith({ [variable]: `-Xmx1g ${TLS} ${keyStore('admin.pem')} ${login('Client', BOB)}` })
+      expect([subjectOf(flags.tlsKey), credentialsOf(flags)]).toEqual([ADMIN, [{ scheme: 'sasl', auth: 'bob:a:b' }]])
+    },
+  )
+
+  it("ignore a server's settings, and a disabled login", async () => {
+    const ofServer = { JVMFLAGS: `${keyStore('admin.pem')} ${login('Server', 'user_a="b"')}`, SERVER_JVMFLAGS: TLS }
+    for (const variables of [ofServer, { CLIENT_JVMFLAGS: `${login('Client', BOB)} -Dzookeeper.sasl.client=false` }])
+      expect(accessOf(await parseWith(variables))).toEqual({ credentials: [], tls: undefined })
+  })
+
+  it('complete a client file, and yield to it and to --auth', async () => {
+    const CLIENT_JVMFLAGS = `${TLS} ${keyStore('program.pem')} ${login('Own', BOB)} -Dzookeeper.sasl.clientconfig=Own`
+    const file = fileWith(`zookeeper.ssl.keyStore.location=${inClients('admin.pem')}`)
+    const flags = await parseWith({ CLIENT_JVMFLAGS }, '--client', file)
+    expect([subjectOf(flags.tlsKey), credentialsOf(flags)]).toEqual([ADMIN, [{ scheme: 'sasl', auth: 'bob:a:b' }]])
+    expect(credentialsOf(await parseWith({ CLIENT_JVMFLAGS }, '--auth', 'sasl:eve:c'))).toEqual([
+      { scheme: 'sasl', auth: 'eve:c' },
+    ])
+  })
+
+  it.each<[string, () => string, string]>([
+    ['CLIENT_JVMFLAGS', () => keyStore('admin.pem'), 'keyStore.location'],
+    ['CLIENT_JVMFLAGS', () => '-Dzookeeper.client.secure="true"', 'client.secure'],
+    ['CLIENT_JVMFLAGS', () => '@options', 'word 1'],
+    ['CLIENT_JVMFLAGS', () => login('Server', BOB), 'Client'],
+    ['JVMFLAGS', () => '-Dzookeeper.client.secur=true', 'client.secur'],
+    ['JVMFLAGS', () => `${TLS} -Djavax.net.ssl.trustStore=a`, 'javax.net.ssl.trustStore'],
+    ['JVMFLAGS', () => `${TLS} -Djdk.tls.client.protocols=TLSv1.3`, 'jdk.tls.client.protocols'],
+    ['JVMFLAGS', () => login('Client', 'useKeyTab=true'), 'Kerberos'],
+    ['JVMFLAGS', () => login('Client', 'username="a" password="${b}"'), 'login.config'],
+    ['JVMFLAGS', () => '-Djava.security.auth.login.config=/missing', '/missing'],
+  ])('are refused if they cannot be obeyed (%#)', async (variable, options, cause) => {
+    await expect(parseWith({ [variable]: options() })).rejects.toThrow(cause)
+  })
+
+  it('come from java.env only in the image, and never from a script that root runs', async () => {
+    const ZOOCFGDIR = temporaryDirectory()
+    chmodSync(ZOOCFGDIR, 0o755)
+    writeFileSync(join(ZOOCFGDIR, 'java.env'), `[ $UID = 0 ] || CLIENT_JVMFLAGS=${TLS}`)
+    expect(accessOf(await parseWith({ ZOOCFGDIR })).tls).toBeUndefined()
+    expect(accessOf(await parseWith({ ZOOCFGDIR }, 'image')).tls).toBeDefined()
+  })
 })

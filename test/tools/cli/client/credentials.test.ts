@@ -52,7 +52,7 @@ it.each([
   expect(credentials('--auth', 'digest:one', '--password-file', file)).toEqual([{ scheme: 'digest', auth: 'one:s é' }])
 })
 
-it.each(['\n', 'sé', 'a \r\n', 'a\n# note\n'])('rejects the password file %j in ISO 8859-1', (text) => {
+it.each(['\n', 'sé', 'a \r\n', 'a\n# note\n', '"a"\n'])('rejects the password file %j in ISO 8859-1', (text) => {
   writeFileSync(file, text, 'latin1')
   expect(() => credentials('--auth', 'digest:one', '--password-file', file)).toThrow(file)
 })
