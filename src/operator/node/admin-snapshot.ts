@@ -42,7 +42,7 @@ const REMEDIES: Readonly<Record<number, string>> = {
 /** Requests a snapshot from an admin server and returns its content. Rejects with advice if the server sends none. */
 const requestSnapshot = async ({ address, credential, dial }: AdminServer): Promise<AsyncIterable<Uint8Array>> => {
   const name = showAddress(address)
-  const headers = credential === undefined ? {} : { Authorization: `${credential.scheme} ${textOf(credential.auth)}` }
+  const headers = credential === undefined ? {} : { Authorization: authorizationOf(credential) }
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const outgoing = request({ ...address, path: '/commands/snapshot', headers, createConnection: () => dial(address) })
     outgoing.setTimeout(IDLE_TIMEOUT_MS, () =>
@@ -77,4 +77,16 @@ const reasonIn = (response: string): string => {
   return isRight(read) ? read.right.error : response
 }
 
-const textOf = (auth: string | Uint8Array): string => (typeof auth === 'string' ? auth : new TextDecoder().decode(auth))
+/**
+ * Returns the header's value with one character per byte. Apache ZooKeeper reads Latin-1, so only other text is sent as
+ * UTF-8. Throws if HTTP would change the password.
+ */
+const authorizationOf = ({ auth, scheme }: ClientCredential): string => {
+  const login = typeof auth === 'string' ? auth : new TextDecoder().decode(auth)
+  if (/[^\t -~\u{80}-\u{10ffff}]|[\t ]$/u.test(login))
+    throw new Error(
+      "HTTP cannot carry a password with a control character or a final space. Pass the server's zoo.cfg instead of its address",
+    )
+  const isLatin1 = Buffer.from(login, 'latin1').toString('latin1') === login
+  return `${scheme} ${isLatin1 ? login : Buffer.from(login).toString('latin1')}`
+}

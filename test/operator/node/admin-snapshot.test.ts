@@ -1,4 +1,5 @@
-/** Tests backups from an admin server that requires TLS and a client certificate. */
+/** Tests backups from an admin server, with the superuser's certificate or password. */
+import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Either, isLeft } from 'fp-ts/lib/Either.js'
@@ -10,6 +11,7 @@ import type { BackupFailure } from '../../../src/operator/backup/failure.js'
 import { adminSource } from '../../../src/operator/node/admin-snapshot.js'
 import { dialByTls } from '../../../src/client/node/tls.js'
 import { defaultSettings } from '../../../src/configuration/settings.js'
+import { secret } from '../../../src/service/secret.js'
 import { settingsFor, withKeys } from '../../transport/node/tls/support.js'
 import { startTestServer } from '../../shell/support.js'
 import { Authority, storeAt } from '../../support/certificates.js'
@@ -46,3 +48,31 @@ it('allows only the superuser to download a backup', async () => {
   expect(limited).toContain(`${address.host}:${address.port}`)
   expect(limited).not.toMatch(/--auth|--tls-ca/)
 })
+
+it.each(['correct  horse', 'a:b', 'café', 'Ã©', 'voilà', 'пароль'])(
+  'accepts the password %j over HTTP',
+  async (password) => {
+    const directory = temporaryDirectory()
+    const { adminServer = expect.fail('no admin server') } = defaultSettings(directory)
+    const login = `super:${password}`
+    const server = await startTestServer({
+      adminServer: { ...adminServer, address: { host: '127.0.0.1', port: 0 }, tls: undefined },
+      superDigest: secret(`super:${hash('sha1', login, 'base64')}`),
+    })
+    onTestFinished(server.dispose)
+    const address = { host: '127.0.0.1', port: server.ports.admin ?? 0 }
+    const sourceFor = (auth: string) =>
+      adminSource({ address, credential: { scheme: 'digest', auth }, dial: plaintext.dial })
+    expect(await backUp(nodeHost, sourceFor(login), join(directory, 'backup'))).toMatchObject({ _tag: 'Right' })
+    // HTTP drops a final space, which would turn this into the right password.
+    await expect(sourceFor(`${login} `)()).rejects.toThrow('zoo.cfg')
+    /** Sends the login in UTF-8, as curl does. */
+    const statusOf = async (text: string): Promise<number> => {
+      const headers = { authorization: Buffer.from(`digest ${text}`).toString('latin1') }
+      const response = await fetch(`http://${address.host}:${address.port}/commands/dump`, { headers })
+      await response.text()
+      return response.status
+    }
+    expect([await statusOf(login), await statusOf(`${login} x`)]).toEqual([200, 403])
+  },
+)

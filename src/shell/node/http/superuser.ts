@@ -32,9 +32,18 @@ const REMEDY =
   "Only the superuser may run this command. Send the header 'Authorization: digest NAME:PASSWORD' with the login that " +
   'DigestAuthenticationProvider.superDigest defines in zoo.cfg (see docs/monitoring.md#commands-for-the-superuser)'
 
-/** Authenticates an Authorization header such as `digest name:password`. */
+/**
+ * Authenticates an Authorization header such as `digest name:password`. The password may contain spaces. HTTP names no
+ * encoding for it: curl sends UTF-8, but `fetch` and Python send Latin-1, as Apache ZooKeeper expects. Both are tried.
+ */
 const idsOf = (authenticate: Authenticate, authorization: string, request: HttpRequest): readonly Id[] | undefined => {
-  const [scheme = '', proof, ...more] = authorization.split(' ', 3)
-  if (more.length > 0 || authorization.length > limits.httpCredentialCharacters) return undefined
-  return authenticate(request, scheme, proof === undefined ? null : new TextEncoder().encode(proof))
+  if (authorization.length > limits.httpCredentialCharacters) return undefined
+  const space = authorization.indexOf(' ')
+  if (space < 0) return authenticate(request, authorization, null)
+  const [scheme, proof] = [authorization.slice(0, space), authorization.slice(space + 1)]
+  // Node has read each byte as one character. So `latin1` restores the bytes, and `utf8` converts them from Latin-1.
+  const [asSent, converted] = (['latin1', 'utf8'] as const).map((encoding) =>
+    authenticate(request, scheme, Buffer.from(proof, encoding)),
+  )
+  return asSent && [...asSent, ...(converted ?? [])]
 }

@@ -80,7 +80,7 @@ describe('the snapshot command', () => {
     const statusOf = async (authorization?: string) => (await ask(authorization)).status
     expect(await statusOf()).toBe(401)
     expect(await statusOf('digest')).toBe(401)
-    expect(await statusOf('digest admin:secret more')).toBe(401)
+    expect(await statusOf('digest admin:secret more')).toBe(403)
     expect(await statusOf(`digest ${'x'.repeat(2000)}`)).toBe(401)
     expect(await statusOf('digest other:secret')).toBe(403)
     expect(await statusOf('digest admin:secret')).toBe(200)
