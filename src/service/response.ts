@@ -14,6 +14,8 @@ export interface SharedNames extends Iterable<string> {
   readonly length: number
   /** An estimate of the total length of the names. */
   readonly characters: number
+  /** An estimate of the memory that the list keeps alive, if it references the children and their descendants. */
+  readonly subtreeBytes?: number
   /** Returns the suffix of the list that starts with this name. */
   readonly from: (name: string) => Iterable<string>
 }

@@ -27,6 +27,17 @@ const ensembleAfterWrites = (windowBytes: number): Ensemble => {
   return ensemble
 }
 
+it('counts the data that writes replace or delete, and none that they add', () => {
+  const ensemble = Ensemble.started({ participants: 1, maximumTransactionBytes: 1 << 20 })
+  const client = ensemble.connect(1)
+  const value = 'x'.repeat(100_000)
+  const released = [create('/a'), setData('/a', value), setData('/a', value), remove('/a')].map((request) => {
+    client.request(request)
+    return Math.round(ensemble.server(1).releasedBytes / value.length)
+  })
+  expect(released).toEqual([0, 0, 1, 2])
+})
+
 describe('committed window', () => {
   it('stays within its byte limit on every server, and an empty follower still catches up', () => {
     const ensemble = ensembleAfterWrites(10_000)

@@ -712,6 +712,19 @@ it('logs only the first NOAUTH of a connection', async () => {
   expect(log.events).toEqual(['client.denied'])
 })
 
+it('closes a client whose unfinished listing may keep too much old data alive', async () => {
+  const part = 'x'.repeat(1 << 20)
+  const { connect, port } = await startWithFakes({ respondToWord: () => [part, part] })
+  const socket = connect()
+  socket.isStuck = true
+  await socket.receive(Buffer.from('dump'))
+  await endTurns()
+  port.onStep(limits.transitBytes)
+  expect(socket.destroyed).toBe(false)
+  port.onStep(bufferLimitsOf(hostLimits, 0).clientsOutputBytes)
+  expect([socket.destroyed, port.buffered().outputBytes]).toEqual([true, 0])
+})
+
 describe('a large reply', () => {
   const large = replyOf(Uint8Array.from({ length: 1_000_000 }, (_, index) => index % 251))
   const encoded = new Writer()
@@ -762,6 +775,22 @@ describe('a large reply', () => {
     const children = CountedNames.of(5000, 200)
     await send({ ...large, body: { op: 'getChildren', children } })
     expect(children.reads).toBeLessThan(children.length / 4)
+  })
+
+  it('is charged while its replaced value waits for the client, and closes the client at the limit', async () => {
+    const buffers = { ...bufferLimitsOf(hostLimits, 0), clientsOutputBytes: 2_500_000 }
+    const { connectSession, log, port, read, send } = await startReading({ buffers })
+    await read(await connectSession(1))
+    for (const id of [2, 3, 4]) {
+      const socket = await connectSession(id)
+      socket.isStuck = true
+      await send(replyOf(new Uint8Array(1_000_000)), id)
+      port.onStep(id * 1_000_000)
+    }
+    const open = [...port.connections].flatMap(([id, { connection }]) => (connection.isOpen ? [id] : []))
+    expect([open, log.codes]).toEqual([[1, 3, 4], ['output_unread']])
+    for (const id of [3, 4]) port.connections.get(id)?.connection.close({ code: 'stopping' })
+    expect(port.buffered().outputBytes).toBe(0)
   })
 
   it('does not fill the shared budget if many fast clients stop reading together', async () => {
