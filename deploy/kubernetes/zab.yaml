@@ -1,13 +1,17 @@
 # A three-server ensemble. Deploy it with:
 #
 #   kubectl create secret generic zab-sessions --from-literal=sessionSecrets="$(openssl rand -hex 32)"
+#   openssl req -x509 -newkey rsa:3072 -nodes -days 36500 -subj /CN=zab -keyout - | kubectl create secret generic zab-peers --from-file=peers.pem=/dev/stdin
 #   kubectl apply -f zab.yaml
+#
+# If the ensemble already runs in plaintext, first follow docs/containers.md#switch-to-tls.
+# Otherwise, a restarted pod cannot join the others.
 #
 # Generated from the Helm chart in deploy/helm/zab. Edit the chart instead of this file.
 ---
 # Source: zab/templates/network-policy.yaml
-# Peers are not authenticated, so only the ensemble's pods may reach the quorum and election ports.
-# The StatefulSet's ZOO_PLAINTEXT_BEYOND_LOOPBACK relies on this policy, so no value disables it.
+# Only the ensemble's pods may reach the quorum and election ports.
+# Unless the servers require TLS from each other, nothing else protects those ports, so no value disables this policy.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -154,6 +158,7 @@ spec:
         app.kubernetes.io/instance: zab
         app.kubernetes.io/name: zab
         app.kubernetes.io/version: 0.3.0
+        peer-security: tls
     spec:
       # On SIGTERM, a leader finishes its writes and steps down within one second. It then closes its files.
       terminationGracePeriodSeconds: 30
@@ -200,16 +205,13 @@ spec:
               value: "1"
             - name: ZOO_STANDALONE_ENABLED
               value: "false"
-            # Peers have no certificates. The NetworkPolicy is their only protection, so the cluster must enforce it.
-            - name: ZOO_PLAINTEXT_BEYOND_LOOPBACK
-              value: "yes"
             - name: ZOO_SESSION_SECRETS
               valueFrom:
                 secretKeyRef:
                   name: "zab-sessions"
                   key: sessionSecrets
             - name: ZOO_CFG_EXTRA
-              value: "quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0 initLimit=60 leaderSyncLimit=20 maxSessionTimeout=40000 minSessionTimeout=18000 syncLimit=5 tickTime=1000"
+              value: "quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0 sslQuorum=true portUnification=false ssl.quorum.keyStore.location=/peers/peers.pem ssl.quorum.trustStore.location=/peers/peers.pem ssl.quorum.hostnameVerification=false initLimit=60 leaderSyncLimit=20 maxSessionTimeout=40000 minSessionTimeout=18000 syncLimit=5 tickTime=1000"
           ports:
             - name: client
               containerPort: 2181
@@ -255,10 +257,19 @@ spec:
               mountPath: /data
             - name: conf
               mountPath: /conf
+            - name: peer-certificate
+              mountPath: /peers
+              readOnly: true
       volumes:
         # Each new pod generates its own zoo.cfg.
         - name: conf
           emptyDir: {}
+        # The pods wait for this Secret. If the chart cannot generate it, as with `helm template`, create it once:
+        # openssl req -x509 -newkey rsa:3072 -nodes -days 36500 -subj /CN=zab -keyout - | kubectl create secret generic zab-peers --from-file=peers.pem=/dev/stdin
+        - name: peer-certificate
+          secret:
+            secretName: "zab-peers"
+            items: [{ key: peers.pem, path: peers.pem }]
   volumeClaimTemplates:
     - metadata:
         name: data

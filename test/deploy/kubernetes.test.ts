@@ -2,9 +2,10 @@
  * Validates the Helm chart and the plain manifests that are generated from it. Run this test with `ZAB_GOLDEN=write` to
  * regenerate the manifests.
  */
+import { execSync } from 'node:child_process'
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { flatMap } from 'fp-ts/lib/Either.js'
+import { flatMap, getOrElseW } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
 import { describe, expect, it } from 'vitest'
@@ -12,20 +13,32 @@ import { parseAllDocuments } from 'yaml'
 import { RECOMMENDED_TIMINGS } from '../../src/configuration/generated.js'
 import { longSessionTimeoutMs } from '../../src/server/sessions/lease.js'
 import { zooCfgOf } from '../../src/configuration/image-variables.js'
+import { mayLeaveLoopback, whyPeersAreUnverified } from '../../src/configuration/open-peer-ports.js'
 import { resolveSettings } from '../../src/configuration/start-configuration.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { jsonOf } from '../support/json.js'
 import { temporaryDirectory } from '../support/ensemble.js'
+import { samplesIn } from '../support/samples.js'
 import { ROOT } from '../support/server-process.js'
 import { helm, typeErrors } from './helm.js'
+import * as Pods from './pods.js'
 
 const CHART = 'deploy/helm/zab'
 const MANIFESTS = join(ROOT, 'deploy/kubernetes/zab.yaml')
 
+const CREATE_PEER_SECRET =
+  samplesIn('docs/containers.md', 'text')
+    .flatMap(({ code }) => code.split('\n'))
+    .find((line) => line.startsWith('openssl') && line.includes('create secret')) ?? expect.unreachable()
+
 const HEAD = `# A three-server ensemble. Deploy it with:
 #
 #   kubectl create secret generic zab-sessions --from-literal=sessionSecrets="$(openssl rand -hex 32)"
+#   ${CREATE_PEER_SECRET}
 #   kubectl apply -f zab.yaml
+#
+# If the ensemble already runs in plaintext, first follow docs/containers.md#switch-to-tls.
+# Otherwise, a restarted pod cannot join the others.
 #
 # Generated from the Helm chart in deploy/helm/zab. Edit the chart instead of this file.
 `
@@ -62,18 +75,22 @@ const render = (...args: readonly string[]): string => {
 }
 
 /** Renders an upgrade of the release `shop`. Values replace `lookup`, and describe a cluster with one StatefulSet. */
-const upgrade = (name: string, labels: Readonly<Record<string, string>> = {}) => {
+const upgrade = (name: string, labels: Readonly<Record<string, string>> = {}, ...args: readonly string[]) => {
   const chart = temporaryDirectory()
   cpSync(join(ROOT, CHART), chart, { recursive: true })
-  for (const file of ['renamed.yaml', 'secret.yaml']) {
+  for (const file of ['renamed.yaml', 'secret.yaml', '_peers.tpl']) {
     const path = join(chart, 'templates', file)
     const text = readFileSync(path, 'utf8')
     writeFileSync(path, text.replaceAll('lookup "apps/v1" "StatefulSet" .Release.Namespace', 'get .Values.cluster'))
   }
-  const present = { metadata: { name, labels: { 'app.kubernetes.io/instance': 'shop', ...labels } } }
-  const cluster = JSON.stringify({ [name]: present, '': { items: [present] } })
-  return helm('template', 'shop', chart, '--is-upgrade', '--set-json', `cluster=${cluster}`)
+  const metadata = { name, labels: { 'app.kubernetes.io/instance': 'shop', ...labels } }
+  const present = { metadata, spec: { template: { metadata, spec: {} } } }
+  const cluster = JSON.stringify({ 'shop-zab': {}, [name]: present, '': { items: [present] } })
+  return helm('template', 'shop', chart, '--is-upgrade', '--set-json', `cluster=${cluster}`, ...args)
 }
+
+const PLAINTEXT = ['--set', 'peerSecurity=networkPolicy']
+const OWN_CERTIFICATE = ['--set', 'existingPeerSecret=zab-peers']
 
 const manifests = readFileSync(MANIFESTS, 'utf8')
 const objects = objectsIn(manifests)
@@ -92,6 +109,9 @@ describe('the Helm chart', () => {
     ['networkPolicy.enabled=false', 'enabled'],
     ['networkPolicy=null', 'networkPolicy'],
     ['auth.client.enabled=true', 'auth'],
+    ['peerSecurity=TLS', 'peerSecurity'],
+    ['configuration.sslQuorum=false', 'configuration.sslQuorum'],
+    ['configuration.ssl\\.quorum\\.trustStore\\.location=/ca.pem', 'configuration.ssl.quorum.trustStore.location'],
   ])('rejects %s instead of ignoring it', (value, key) => {
     const { status, stderr } = helm('template', 'zab', CHART, '--set', value)
     expect([status, stderr]).toEqual([1, expect.stringContaining(key)])
@@ -99,7 +119,7 @@ describe('the Helm chart', () => {
 
   it('renders the checked-in manifests', () => {
     // A published file must not contain a secret.
-    const lines = render('--set', 'existingSessionSecret=zab-sessions').split('\n')
+    const lines = render('--set', 'existingSessionSecret=zab-sessions', ...OWN_CERTIFICATE).split('\n')
     const rendered = HEAD + lines.filter((line) => !/managed-by: Helm|helm\.sh\/chart/.test(line)).join('\n')
     if (process.env['ZAB_GOLDEN'] === 'write') writeFileSync(MANIFESTS, rendered)
     expect(readFileSync(MANIFESTS, 'utf8')).toBe(rendered)
@@ -110,7 +130,7 @@ describe('the Helm chart', () => {
     expect(secretOf()).toMatch(/^\w{43}$/)
     expect(secretOf()).not.toBe(secretOf())
     expect(secretOf(upgrade('database').stdout)).toMatch(/^\w{43}$/)
-    expect(secretOf(upgrade('shop-zab').stdout)).toMatch(/^automatic,\w{43}$/)
+    expect(secretOf(upgrade('shop-zab', {}, ...PLAINTEXT).stdout)).toMatch(/^automatic,\w{43}$/)
   })
 
   it.each([
@@ -120,7 +140,7 @@ describe('the Helm chart', () => {
     ['shop-zab-2', { 'helm.sh/chart': 'zab-2-0.0.1' }, false],
     ['other-zab', { 'helm.sh/chart': 'zab-0.0.1', 'app.kubernetes.io/instance': 'other' }, false],
   ])('with the StatefulSet %s and its labels %j, refuses an upgrade as a renaming: %s', (name, labels, isRefused) => {
-    const { status, stderr } = upgrade(name, labels)
+    const { status, stderr } = upgrade(name, labels, ...PLAINTEXT)
     expect([status, /fullnameOverride=(\S+)/.exec(stderr)?.[1]]).toEqual(isRefused ? [1, name] : [0, undefined])
   })
 
@@ -178,12 +198,65 @@ describe('the Helm chart', () => {
       'affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey',
     ].map((key) => `${key}=wanted`)
     const text = render(
+      ...OWN_CERTIFICATE,
       ...[...values, ...peers, ...pod, 'topologySpreadConstraints[0].maxSkew=1'].flatMap((value) => ['--set', value]),
     )
     expect(typeErrors(objectsIn(text))).toBe('')
     expect(text.match(/wanted/g)).toHaveLength(pod.length)
     for (const part of ['server.5=zab-4.zab-servers:', 'snapCount=5000', 'team: a-clients', 'team: a-monitoring'])
       expect(text).toContain(part)
+  })
+})
+
+describe('the security of the ports between the servers', () => {
+  const statefulSetIn = (yaml: string): Pods.StatefulSet =>
+    jsonOf(Pods.statefulSet, JSON.stringify(objectsIn(yaml).find(({ kind }) => kind === 'StatefulSet')))
+
+  it.each([
+    ['null', undefined, false],
+    ['tls', undefined, false],
+    ['preferTls', 'portUnification', true],
+    ['acceptTls', 'sslQuorum', true],
+    ['networkPolicy', 'sslQuorum', true],
+  ])('with peerSecurity=%s, is open through %s, and confirms a firewall: %s', (stage, cause, isConfirmed) => {
+    const env = statefulSetIn(render('--set', `peerSecurity=${stage}`)).spec.template.spec.containers[0]?.env ?? []
+    const values = Object.fromEntries(env.map(({ name, value }) => [name, value]))
+    const pod = { ...values, ZOO_MY_ID: 'zab-0', ZOO_ENSEMBLE_ID: 'default.zab' }
+    const { settings } = getOrElseW(() => expect.unreachable())(
+      flatMap(zooCfgOf(pod), (zooCfg) => parse(zooCfg, 'zoo.cfg', undefined, pod)),
+    )
+    expect(whyPeersAreUnverified(settings)?.[0]).toBe(cause)
+    expect(settings.plaintextBeyondLoopback === 'yes').toBe(isConfirmed)
+    expect(mayLeaveLoopback(settings)).toBe(true)
+  })
+
+  it.each(['image.repository=registry.example.org/zab', 'existingSessionSecret=own'])(
+    'without a cluster and with %s, requires a Secret, and prints the command that creates it',
+    (value) => {
+      const { status, stderr } = helm('template', 'zab', CHART, '--set', value)
+      expect([status, stderr]).toEqual([1, expect.stringContaining(`\n${CREATE_PEER_SECRET} --namespace `)])
+      expect(render('--set', value, ...PLAINTEXT)).not.toContain('peers.pem')
+    },
+  )
+
+  it('generates no certificate without a cluster', () => {
+    const secrets = objectsIn(render()).filter(({ kind }) => kind === 'Secret')
+    expect(secrets.map(({ metadata }) => metadata.name)).toEqual(['zab-sessions'])
+  })
+
+  it.each([
+    ['tls', 1],
+    ['preferTls', 1],
+    ['acceptTls', 0],
+  ])('ends an upgrade from plaintext to %s with exit code %i', (stage, status) => {
+    expect(upgrade('shop-zab', {}, '--set', `peerSecurity=${stage}`)).toMatchObject({ status })
+  })
+
+  it('lets the servers of the manifests form an ensemble with the documented certificate', async () => {
+    const peersPem = execSync(CREATE_PEER_SECRET.replace(/\|.*/, ''), { encoding: 'utf8', stdio: 'pipe' })
+    const pods = await Pods.makePods()
+    for (const ordinal of [0, 1, 2]) await pods.replace(ordinal, statefulSetIn(manifests), peersPem)
+    await pods.expectServing(0, 1, 2)
   })
 })
 
@@ -195,7 +268,7 @@ describe('the conventions of helm create', () => {
   }
 
   it('accepts all values of a new chart', () => {
-    const text = render('--values', join(createChart(), 'values.yaml'))
+    const text = render('--values', join(createChart(), 'values.yaml'), ...OWN_CERTIFICATE)
     for (const line of ['replicas: 1', 'image: "nginx:', 'port: 80\n', 'automountServiceAccountToken: true'])
       expect(text).toContain(line)
   })
@@ -293,7 +366,7 @@ describe('the manifests', () => {
         )
       }
       const [own, other] = [ordinal + 1, ((ordinal + 1) % spec.replicas) + 1]
-      expect(startOn(own)).toMatchObject({ right: { self: own, plaintextBeyondLoopback: 'yes' } })
+      expect(startOn(own)).toMatchObject({ right: { self: own, serversSpeakTls: true } })
       expect(startOn(other)).toMatchObject({ left: [{ kind: 'Conflict', file: 'myid' }] })
       expect(pod['ZOO_SERVERS']).toContain(`server.${own}=zab-${ordinal}.${spec.serviceName}:2888:3888;2181`)
     }

@@ -63,6 +63,16 @@ maintenance: false
 # Set it if you render the chart without a cluster, as Argo CD does. Otherwise, each rendering has a new secret.
 existingSessionSecret: ''
 
+# What protects the ports between the servers: networkPolicy, acceptTls, preferTls or tls. A running ensemble can move
+# only to a neighbouring value. Every value but tls confirms that your cluster enforces network policies, because any
+# pod could otherwise read or destroy all data. See docs/containers.md#switch-to-tls.
+peerSecurity: tls
+
+# The name of a Secret with the key `peers.pem`, which holds the private key and the certificate that all servers share.
+# If the name is empty, a hook of the chart generates <full name>-peers once. Set it if you render the chart without a
+# cluster, or pass --no-hooks. See docs/containers.md#tls-between-the-servers.
+existingPeerSecret: ''
+
 # Lists of NetworkPolicy peers that may connect. If `clients` is empty, any client may connect.
 # If `monitoring` is empty, only the kubelet can reach the admin server (8080) and the metrics (7000).
 networkPolicy:

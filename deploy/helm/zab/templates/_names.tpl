@@ -56,6 +56,7 @@ server.{{ add1 $ordinal }}={{ $name }}-{{ $ordinal }}.{{ $name }}-servers:2888:3
 
 {{- define "zab.configuration" -}}
 quorumListenOnAllIPs=true admin.serverAddress=0.0.0.0
+{{- include "zab.peerConfiguration" . }}
 {{- range $key, $value := .Values.configuration }} {{ $key }}={{ include "zab.text" $value }}{{ end }}
 {{- end }}
 

@@ -1,5 +1,5 @@
-# Peers are not authenticated, so only the ensemble's pods may reach the quorum and election ports.
-# The StatefulSet's ZOO_PLAINTEXT_BEYOND_LOOPBACK relies on this policy, so no value disables it.
+# Only the ensemble's pods may reach the quorum and election ports.
+# Unless the servers require TLS from each other, nothing else protects those ports, so no value disables this policy.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -17,7 +17,9 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (include "zab.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+        {{- /* The next upgrade reads the stage from this label. */}}
+        {{- $stage := dict "peer-security" (include "zab.peerSecurity" .) }}
+        {{- merge $stage (include "zab.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -71,9 +73,11 @@ spec:
               value: "1"
             - name: ZOO_STANDALONE_ENABLED
               value: "false"
-            # Peers have no certificates. The NetworkPolicy is their only protection, so the cluster must enforce it.
+            {{- if ne (include "zab.peerSecurity" .) "tls" }}
+            # Peers need no certificate. The NetworkPolicy is their only protection, so the cluster must enforce it.
             - name: ZOO_PLAINTEXT_BEYOND_LOOPBACK
               value: "yes"
+            {{- end }}
             - name: ZOO_SESSION_SECRETS
               valueFrom:
                 secretKeyRef:
@@ -111,6 +115,11 @@ spec:
               mountPath: /data
             - name: conf
               mountPath: /conf
+            {{- if include "zab.peerSecret" . }}
+            - name: peer-certificate
+              mountPath: /peers
+              readOnly: true
+            {{- end }}
             {{- with .Values.volumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -118,6 +127,14 @@ spec:
         # Each new pod generates its own zoo.cfg.
         - name: conf
           emptyDir: {}
+        {{- with include "zab.peerSecret" . }}
+        # The pods wait for this Secret. If the chart cannot generate it, as with `helm template`, create it once:
+        # {{ include "zab.createPeerSecret" $ }}
+        - name: peer-certificate
+          secret:
+            secretName: {{ quote . }}
+            items: [{ key: peers.pem, path: peers.pem }]
+        {{- end }}
         {{- with .Values.volumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -10,7 +10,7 @@
 {{- /* The schema allows unknown keys. Other charts have the following ones, and ignoring them would do harm. */}}
 {{- range $key := list "auth" "tls" }}
 {{- if get $.Values $key | toJson | contains `"enabled":true` }}
-{{- fail (printf "cannot enable %s: this chart has no such value. Restrict access with networkPolicy.clients, or set keys of zoo.cfg under configuration" $key) }}
+{{- fail (printf "cannot enable %s: this chart has no such value. TLS between the servers follows peerSecurity. Restrict clients with networkPolicy.clients, or set keys of zoo.cfg under configuration" $key) }}
 {{- end }}
 {{- end }}
 {{- range $key, $usual := dict "replicas" "replicaCount" "imagePullPolicy" "image.pullPolicy" "serviceAccountName" "serviceAccount.name" "persistence" "storage" "jvmFlags" "configuration" "extraEnvVars" "extraEnv" }}
