@@ -39,7 +39,7 @@ it("disables scripts in every install command but the README's installation from
   const found = LOCATIONS.flatMap(filesIn).flatMap((file) =>
     unsafeInstallsIn(readFileSync(path.join(root, file), 'utf8')).map((line) => `${file}: ${line.trim()}`),
   )
-  expect(found).toEqual(['README.md: npm install --global --allow-git=root "git+file://$PWD"'])
+  expect(found).toEqual([expect.stringMatching(/^README\.md: .* --allow-scripts=("git\S+") \1 /)])
 })
 
 it.each(['RUN npm ci && x', '- run: npm install', "const args = ['ci', '--no-audit']"])(
