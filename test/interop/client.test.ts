@@ -24,6 +24,7 @@ const blocks = Array.from(page.matchAll(/^<!-- test -->\n```ts\n([^]*?)^```$/gm)
 const run = async (block: string, hosts: string): Promise<void> => {
   const script = ts.transpile(`(async () => {\n${block}})()`, { target: ts.ScriptTarget.ES2022 })
   const ended: unknown = runInNewContext(script, {
+    crypto,
     expect,
     hosts,
     AbortController,
