@@ -42,6 +42,7 @@ const whyNotJson = (text: string, error: unknown): string => {
   for (const character of outsideStrings(text)) {
     if (character === '#' || (previous === '/' && '/*'.includes(character)))
       return 'the input has a comment, which JSON does not allow'
+    if (character === '`') return 'the input has the backticks of Markdown, which JSON does not allow'
     if (previous === ',' && ']}'.includes(character))
       return `the input has a comma before ${character}, which JSON does not allow`
     if (character.trim() !== '') previous = character

@@ -63,6 +63,7 @@ const lines = (count: number, lineOf: (index: number) => string): string =>
 
 it.each<[string, () => string, string, ...string[]]>([
   ['one long setting', () => `x=${'\\\\'.repeat(8_000_000)}`, 'server'],
+  ['a long format of a token', () => `zab${'1'.repeat(16_000_000)}.`, 'fuzz', '--replay'],
   ['long groups', () => lines(20, (id) => `group.${id}=${'1:'.repeat(LONG / 2)}`), 'server'],
   ['long server lines', () => lines(60, (id) => `server.${id}=${':'.repeat(LONG)}`), 'server'],
   [

@@ -132,6 +132,7 @@ describe('text in another form', () => {
     ['// a\n{}', 'comment'],
     ['{"a":"\\"" /* b */}', 'comment'],
     ['{"a":[1, ]}', 'comma'],
+    ['```json\n{}\n```', 'Markdown'],
     ['{"a":"//#,]",\n\n"b" 1}', 3],
   ])('names the cause for %j', (text, cause) => {
     expect(readJson(shape, text)).toMatchObject({ left: messageWith(cause) })

@@ -1,4 +1,5 @@
 /** Prints the results and errors of commands. The streams escape control characters (terminal.ts). */
+import { elide } from '../../src/service/configuration/error.js'
 import { EXIT } from './exit-code.js'
 import { type Color, draw, type Output, type Stroke } from './terminal.js'
 
@@ -48,9 +49,12 @@ export interface JsonFlag {
 export const printResult = ({ json }: JsonFlag, value: object, text: string): Promise<void> =>
   json === true ? printText(`${JSON.stringify(value)}\n`) : printReport(`${text}\n`)
 
+/** Only an error that quotes a huge value is longer. */
+const MAX_ERROR_LENGTH = 10_000
+
 /** Prints an error and returns `exitCode`. */
 export const reportError = (why: string, exitCode: number): number => {
-  process.stderr.write(`error: ${why}\n`)
+  process.stderr.write(`error: ${elide(why, MAX_ERROR_LENGTH)}\n`)
   return exitCode
 }
 

@@ -23,14 +23,14 @@ export interface ConfigurationWarning extends FileLocation {
 /** Real paths are shorter than a word may be, and our own sentences are shorter than a part. */
 const [MAX_WORD_LENGTH, MAX_PART_LENGTH] = [300, 1000]
 
-/** Keeps both ends, because a sentence may name its cause after the value. */
-const shorten = (text: string, length: number): string =>
+/** Omits the middle of a text above `length`. It keeps both ends, because a sentence may name its cause after the value. */
+export const elide = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, length / 4)}…${text.slice(-length / 4)}`
 
 /** Any part of a message may quote a value. This keeps the part short, and on its line. */
 const showPart = (text: string): string =>
-  shorten(
-    text.replaceAll(/[^ ]+/g, (word) => shorten(word, MAX_WORD_LENGTH)),
+  elide(
+    text.replaceAll(/[^ ]+/g, (word) => elide(word, MAX_WORD_LENGTH)),
     MAX_PART_LENGTH,
   ).replaceAll('\n', '\\u000a')
 

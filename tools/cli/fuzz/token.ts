@@ -19,9 +19,9 @@ export const packToken = (scenario: Replayable): string => {
   return PREFIX + deflateRawSync(json, { level: 9 }).toString('base64url')
 }
 
-/** Decodes a replay token or its plain JSON form. Returns Left for invalid input. The reader of JSON names a comment. */
+/** Decodes a replay token or its plain JSON form. Returns Left for invalid input. The reader of JSON names a comment or a fence. */
 export const unpackToken = (text: string): Either<string, Replayable> =>
-  pipe(/^(?:[{[#]|\/[/*])/.test(text) ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))
+  pipe(/^(?:[{[#`]|\/[/*])/.test(text) ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))
 
 const parse = (json: string): Either<string, Replayable> =>
   isHostJson(json) ? readJson(hostSchedule, json) : parseScenario(json)
