@@ -11,7 +11,7 @@ import { configurationFrom } from '../../src/service/configuration/text.js'
 import { ID_PATH } from '../../src/service/path.js'
 import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 import { snapshotChunks } from '../../src/storage/snapshots.js'
-import { currentLayout } from '../../src/storage/superblock.js'
+import { currentLayout, decodeSuperblock, encodeSuperblock } from '../../src/storage/superblock.js'
 import { treeAt } from '../../src/storage/verified-history.js'
 import { encodeTransaction } from '../../src/wire/transaction.js'
 import { nodeHost } from '../../src/shell/node/host.js'
@@ -170,6 +170,18 @@ it('keeps the session secret that bdbcf4cf has stored', async () => {
   expect(superblockIn(recorded('bdbcf4cf', 'servers', 'server.2'))).toMatchObject({
     sessionSecret: { text: superblock.sessionSecret?.value.reveal(), isInUse: superblock.sessionSecret?.isInUse },
   })
+})
+
+it('keeps the terms and the floors that eab417cd has stored, also when it writes the superblock', async () => {
+  const dataDir = copyOf('eab417cd', 'servers', 'server.2')
+  const terms = { leaseMs: 5500, tickMs: 500 }
+  const floors = new Map([
+    [1, zxid(1, 0x1e)],
+    [3, zxid(1, 0x1f)],
+  ])
+  const { superblock } = await recover(dataDir, listedFor('eab417cd', 'ensemble', 2))
+  for (const each of [superblock, decodeSuperblock(encodeSuperblock(superblock))])
+    expect([each?.leaseTerms, each?.floors]).toEqual([{ current: terms, running: terms }, floors])
 })
 
 it.each(commitsWith('restored'))('opens a voter that %s has restored, but never started', async (commit) => {

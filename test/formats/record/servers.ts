@@ -27,6 +27,15 @@ const load = (server: ServerProcess, from: string): void => {
   cpSync(join(from, VERSION_DIRECTORY), filesIn(server), { recursive: true })
 }
 
+const superblockOf = (server: ServerProcess): string => {
+  const file = join(filesIn(server), SUPERBLOCK)
+  return existsSync(file) ? readFileSync(file, 'utf8') : ''
+}
+
+/** A build that stores the terms of the leases also stores floors, but only after some seconds of service. */
+const lacksFloors = (server: ServerProcess): boolean =>
+  superblockOf(server).includes('#lease=') && !superblockOf(server).includes('#floor.')
+
 const killAll = (servers: readonly ServerProcess[]) => Promise.all(servers.map((server) => server.kill()))
 
 /** Reads the sessions from the `cons` command of each server. Every session is connected. */
@@ -59,6 +68,7 @@ const run = async (
   await startAll(servers)
   const late = await populate(first, '/log', 900_000)
   await lastly(late)
+  await untilTrue('every server has floors', () => !servers.some(lacksFloors))
   await early.sync()
   const state: State = { nodes: await readNodes(early), sessions: await readSessions(servers) }
   writeFileSync(file, `${JSON.stringify(state, undefined, 1)}\n`)
@@ -104,8 +114,7 @@ const recordSuspicion = async (follower: ServerProcess, leader: ServerProcess): 
   const write = client
     .multi(['/log/Zürich', '/snapshot/Zürich'].map((path) => operation.delete(path)))
     .catch(() => undefined)
-  const superblock = join(filesIn(follower), SUPERBLOCK)
-  await untilTrue('the follower is suspect', () => /"isSuspect": true|"Suspect"/.test(readFileSync(superblock, 'utf8')))
+  await untilTrue('the follower is suspect', () => /"isSuspect": true|"Suspect"/.test(superblockOf(follower)))
   await killAll(pair)
   await Promise.all([write, client.close()])
 }

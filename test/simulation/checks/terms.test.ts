@@ -4,6 +4,7 @@ import { countsByOwnTimeouts, keepsLapsedTerms, storesNoTerms } from '../../../s
 import { makeCheckedWorld } from '../../../simulation/checks/checked-world.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import { checkSenders } from '../../../simulation/checks/senders/senders.js'
+import { checkLearnerLeases } from '../../../simulation/checks/terms.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeDisk } from '../../../simulation/world/disks/disk.js'
 import type { Program } from '../../../simulation/world/machines/node.js'
@@ -37,7 +38,7 @@ const verdictOf = (commands: readonly Command[], program?: Program, checkers: re
   runSchedule({ ...OPTIONS, hasBudgets: true, checkers }, commands, program).violation?.clause
 
 describe('the checks of servers with different timeouts', () => {
-  it('report two holders if a learner counts its lease by its own longer timeouts', () => {
+  it('report a learner that counts by its own longer timeouts, first for its lease and then by two holders', () => {
     const changed = [
       { kind: 'crash', server: 1 },
       ...restartWith(SHORT, 2, 3),
@@ -45,10 +46,9 @@ describe('the checks of servers with different timeouts', () => {
       { kind: 'restart', server: 1 },
     ] as const
     const commands = [...changed, ...lockAt(1), { kind: 'isolate', server: 1 }, wait(12_000)] as const
-    expect([verdictOf(commands, countsByOwnTimeouts), verdictOf(commands, undefined, [checkSenders])]).toEqual([
-      'TWO-HOLDERS',
-      undefined,
-    ])
+    expect(verdictOf(commands, countsByOwnTimeouts, [checkLearnerLeases])).toBe('SESS-7')
+    expect(verdictOf(commands, countsByOwnTimeouts)).toBe('TWO-HOLDERS')
+    expect(verdictOf(commands, undefined, [checkSenders, checkLearnerLeases])).toBeUndefined()
   })
 
   it('report a leader that has forgotten longer terms, first in its NEWLEADER and then by two holders', () => {

@@ -22,6 +22,10 @@ const outcomeOf = async (...request: Parameters<typeof run>): Promise<readonly s
   return [violation?.clause ?? 'held', ...excused.keys().filter((name) => name !== 'unrecordedEndOfCopy')]
 }
 
+/** The names of two probes. */
+const JOINS_OTHERS = 'an outdated voter joins a leader that has a quorum without it'
+const LOSES_NOTHING = 'a reverted voter supports a leader that has all it has lost'
+
 const save = (server: number): HostCommand => ({ kind: 'saveImage', server })
 const revert = (server: number): HostCommand => ({ kind: 'revertDisk', server })
 
@@ -36,7 +40,7 @@ describe('a reverted voter beside a lagging one', { tags: 'gate' }, () => {
 
   it('waits for the third voter, and needs no excuse', async () => {
     const { reached } = await run(commands)
-    expect(reached).toContain('an outdated voter joins a leader that has a quorum without it')
+    expect(reached.has(JOINS_OTHERS)).toBe(true)
     expect(await outcomeOf(commands)).toEqual(['held'])
   })
 
@@ -62,7 +66,7 @@ describe('two reverted voters of three', { tags: 'gate' }, () => {
 
   it('need no excuse if they elect the third', async () => {
     const commands = [...reverted, revert(1), revert(2), start(1, 2), check]
-    expect((await run(commands)).reached).toContain('a reverted voter supports a leader that has all it has lost')
+    expect((await run(commands)).reached.has(LOSES_NOTHING)).toBe(true)
     expect(await outcomeOf(commands)).toEqual(['held'])
   })
 
@@ -112,6 +116,6 @@ it('reaches outdated voters in generated schedules, without a violation', { tags
   for (const { final: _final, ...schedule } of samples(arbitrary, 1).take(sized(2, 20))) {
     const { reached, violation } = await runHostSchedule(schedule)
     expect(violation).toBeUndefined()
-    classify({ joinsOthers: reached.has('an outdated voter joins a leader that has a quorum without it') })
+    classify({ joinsOthers: reached.has(JOINS_OTHERS) })
   }
 })
