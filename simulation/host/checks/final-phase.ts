@@ -18,7 +18,7 @@ import { superblockOf } from '../ensemble/damage.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
 import { POLL_MS } from '../system/event-loop.js'
 import { inject, leastBandwidth, restoreNetwork } from '../ensemble/inject.js'
-import { zooCfgOf } from '../ensemble/installation.js'
+import { PORTS, zooCfgOf } from '../ensemble/installation.js'
 import { intervene } from '../operator/operator.js'
 import { completeMembers, recoveryLimitMs } from '../ensemble/promises.js'
 import { type FinalConditions, MAX_WRITE_BYTES } from '../schedule/schedule.js'
@@ -261,7 +261,10 @@ export class FinalPhase {
     const voters = ensemble.voters()
     const leader = this.healedLeader()
     const service = leader?.state?.service
-    // Healing has used the election links. They must be idle again, as they are before a real failure.
+    // The voters' reports keep the election links busy, but a firewall that restarts forgets those too.
+    for (const link of ensemble.linksOf())
+      if (link.idleLimitMs < Infinity) link.clearedAtMs.set(PORTS.election, ensemble.loop.nowMs)
+    // Healing has used the election links. Their rate limits must end again, as they do before a real failure.
     await this.stayIdle()
     if (leader === undefined || leader.state?.service !== service) {
       ensemble.log.report('DISRUPTION', 'the healed servers have lost their leader')

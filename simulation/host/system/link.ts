@@ -12,6 +12,8 @@ export class Link {
   narrowBytesPerSecond = Infinity
   /** A firewall silently drops all packets of a connection that has once been idle for this long. */
   idleLimitMs = Infinity
+  /** For each port, the time at which that firewall has forgotten all connections, even busy ones. */
+  readonly clearedAtMs = new Map<number, number>()
   /** The number of connections that the receiving machine has accepted, and the time of the last one. */
   accepted = 0
   acceptedAtMs = -Infinity

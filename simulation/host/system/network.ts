@@ -89,7 +89,8 @@ export class SimulatedNetwork {
     const link = from.linkTo(to)
     return (waitingBytes) => {
       const { nowMs } = this.loop
-      const isForgotten = nowMs - entry.usedAtMs > link.idleLimitMs
+      const isForgotten =
+        nowMs - entry.usedAtMs > link.idleLimitMs || entry.usedAtMs < (link.clearedAtMs.get(port) ?? -Infinity)
       if (isForgotten) this.onFirewallDrop(from, to, port)
       const latencyMs = isForgotten ? Infinity : this.delayOf(from, to, port)
       if (latencyMs === Infinity) return undefined

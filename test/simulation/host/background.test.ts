@@ -16,7 +16,7 @@ const scheduleOf = (...commands: readonly HostCommand[]): HostSchedule => ({
 const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<string> =>
   (await runHostSchedule(schedule, patch, 'outside')).violation?.clause ?? 'held'
 
-const failedSnapshot = scheduleOf({ kind: 'failFile', server: 1, part: 'saving-snapshot' }, write, wait(100))
+const failedSnapshot = scheduleOf({ kind: 'failFile', server: 1, part: 'saving-snapshot' }, write, wait(1))
 
 const without = (kind: ServerEffect['kind']): HostPatch =>
   below(({ perform }) => ({ perform: (effect) => (effect.kind === kind ? undefined : perform(effect)) }))
