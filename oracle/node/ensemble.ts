@@ -11,7 +11,7 @@ import { FIXED_LEADER } from '../../simulation/schedules/nodes.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import { plainValue } from '../../src/wire/plain-text.js'
+import { plainLines } from '../../src/wire/plain-text.js'
 import { Network } from './network.js'
 import type { Finding } from './properties.js'
 import { checksDurability, isEarlySign, showList } from './properties.js'
@@ -384,7 +384,11 @@ export class Ensemble {
         })
       }
       case 'inconclusive':
-        return this.report({ clause: 'UNKNOWN', what: `server ${id}: ${plainValue(action.reason)}` })
+        // The later lines are indented, so that none can pass for a line of the report.
+        return this.report({
+          clause: 'UNKNOWN',
+          what: `server ${id}: ${plainLines(action.reason).replaceAll('\n', '\n  ')}`,
+        })
       case 'broadcast':
       case 'deliver':
       case 'restore':

@@ -134,9 +134,9 @@ describe('an ensemble of nodes', () => {
   })
 
   it('has no verdict once a node says so', async () => {
-    const reason = `${'x'.repeat(600)}\nlast`
-    const result = await run(() => [{ type: 'inconclusive', reason }])
-    expect(result?.violation).toMatchObject({ clause: 'UNKNOWN', what: expect.stringContaining(reason) })
+    const long = 'x'.repeat(600)
+    const result = await run(() => [{ type: 'inconclusive', reason: `${long}\nlast` }])
+    expect(result?.violation).toMatchObject({ clause: 'UNKNOWN', what: expect.stringContaining(`${long}\n  last`) })
   })
 
   it.each([
