@@ -7,6 +7,7 @@
  */
 import { sizeOf } from '../server/replies.js'
 import type { Reason } from '../server/reason.js'
+import { MAX_PACKED_BYTES } from '../service/packed.js'
 import type { MultiReadResult, MultiResult, Reply, ResponseBody } from '../service/response.js'
 import type { Budget } from './budget.js'
 import type { Closable } from './connection.js'
@@ -23,6 +24,8 @@ export interface Retained {
 
 /** A result of a multi or multiRead, with its stat. */
 const RESULT_BYTES = 200
+/** The array and the numbers that each read of a packed znode creates, without the data. */
+const UNPACKED_BYTES = 300
 /** A reference in a list of names. */
 const REFERENCE_BYTES = 8
 const MIN_TRACKED_BYTES = 8192
@@ -34,16 +37,20 @@ export const retainedBy = (reply: Reply): Retained => {
   const parts = new Map<object, number>()
   let ownBytes = results.length * RESULT_BYTES
   let untrackedBytes = sizeOf(reply)
+  const trackData = (data: Uint8Array | null): void => {
+    const bytes = data?.length ?? 0
+    if (bytes <= MAX_PACKED_BYTES) ownBytes += UNPACKED_BYTES + bytes
+    else if (data !== null && bytes >= MIN_TRACKED_BYTES) parts.set(data, bytes)
+    else return
+    untrackedBytes -= bytes
+  }
   const track = (result: MultiReadResult | MultiResult | ResponseBody): void => {
     const names = 'children' in result ? result.children : 'paths' in result ? result.paths : undefined
     if (names !== undefined && 'from' in names) {
       parts.set(names, names.subtreeBytes ?? names.characters)
       untrackedBytes -= names.characters + Int32Array.BYTES_PER_ELEMENT * names.length
     } else if (names !== undefined) ownBytes += names.length * REFERENCE_BYTES
-    else if ('data' in result && result.data !== null && result.data.length >= MIN_TRACKED_BYTES) {
-      parts.set(result.data, result.data.length)
-      untrackedBytes -= result.data.length
-    }
+    else if ('data' in result) trackData(result.data)
   }
   for (const result of results) track(result)
   return { ownBytes, parts, untrackedBytes }

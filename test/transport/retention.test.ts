@@ -1,5 +1,6 @@
 // Tests the charge for the memory that unfinished responses keep alive, and which readers it evicts.
 import { expect, it } from 'vitest'
+import { MAX_PACKED_BYTES } from '../../src/service/packed.js'
 import type { MultiReadResult, Reply } from '../../src/service/response.js'
 import { makeBudgets } from '../../src/transport/connection.js'
 import { retainedBy, Retention } from '../../src/transport/retention.js'
@@ -81,6 +82,15 @@ it('closes a stalled reader instead of the later readers of current values', () 
   replace(100 * LIMIT_BYTES)
   for (const id of READERS) read(id, freshValue())
   expect(closed).toEqual([-1])
+})
+
+it.each([0, MAX_PACKED_BYTES])('charges for the copies of values of %i bytes even without writes', (bytes) => {
+  const chargeFor = (valueBytes: number): number => {
+    const { output, read } = start()
+    read(1, freshValue(valueBytes))
+    return output.total()
+  }
+  expect(chargeFor(bytes)).toBeGreaterThan(chargeFor(MAX_PACKED_BYTES + 1) + bytes)
 })
 
 it('charges for the results of a multiRead even without writes', () => {
