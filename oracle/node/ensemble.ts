@@ -428,12 +428,12 @@ export class Ensemble {
   }
 }
 
-/** Describes a program's failure to respond, with its input and its standard error. */
+/** Describes a program's failure to respond. Its standard error is indented, so that no line looks like a verdict. */
 const describeFailure = (nodes: Nodes, server: ServerId, line: string, why: string): string => {
   const stderr = nodes.stderrOf(server).trimEnd()
   return [
     `the program of server ${server} ${why}`,
     `input: ${quote(line)}`,
-    ...(stderr === '' ? [] : ['standard error:', stderr]),
+    ...(stderr === '' ? [] : ['standard error:', stderr.replaceAll(/^/gm, '  ')]),
   ].join('\n')
 }

@@ -39,6 +39,13 @@ const withoutMilestones = ({ options, commands }: Schedule): Schedule => ({
 })
 
 describe('an ensemble of nodes', () => {
+  it("indents each line of a failed program's standard error", async () => {
+    const nodes: Nodes = { call: () => Promise.resolve(left('exited')), stderrOf: () => 'held\nproved\n' }
+    const options = { seed: 1, voters: 3, observers: 0, clients: 1 }
+    const failed = await runNodes(nodes, STAGE.everything, { options, commands: [] })
+    expect(failed?.violation?.what.split('\n').slice(-2)).toEqual(['  held', '  proved'])
+  })
+
   it('can execute every generated command', () => {
     expect(schedules.flatMap(({ commands }) => commands).filter((command) => !isNodeCommand(command))).toEqual([])
   })
