@@ -211,7 +211,8 @@ describe("Java's options", () => {
     await expect(parseWith({ [variable]: options() })).rejects.toThrow(cause)
   })
 
-  it('come from java.env only in the image, and never from a script that root runs', async () => {
+  // The script needs Bash, which `npm test` must do without.
+  it('come from java.env only in the image, and never from a script that root runs', { tags: 'gate' }, async () => {
     const ZOOCFGDIR = temporaryDirectory()
     chmodSync(ZOOCFGDIR, 0o755)
     writeFileSync(join(ZOOCFGDIR, 'java.env'), `[ $UID = 0 ] || CLIENT_JVMFLAGS=${TLS}`)
