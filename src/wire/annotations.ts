@@ -137,7 +137,7 @@ export const annotate = (annotations: Annotations, configurationText: string): s
   NAMES.flatMap((name) => linesOf(name, annotations[name])).join('') + configurationText
 
 /** Matches each comment before the first other line. Its groups are the name and the suffix. */
-const COMMENTS = /#(\w*)([^\w\n][^\n]*)?\n/gy
+const COMMENTS = /^#(\w*)(?!\w)(.*)\n/gmy
 
 /** The most comments that are read. The superblock has one per voter, and a few others. */
 const MAX_COMMENTS = 2 * MAX_MEMBERS
