@@ -17,6 +17,7 @@ import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 import type { Context } from './context.js'
 import { upTo } from './logs.js'
 import type { OldDiskCheck } from './old-disks.js'
+import { latest } from './promised-disk.js'
 
 /** Describes a wrong field of the tag, or returns undefined. */
 export type TagCheck = (tag: DiskTag | undefined) => string | undefined
@@ -55,8 +56,11 @@ export class FloorRecord implements HostHooks {
     const floor = this.floors.get(to) ?? Zxids.ZERO
     const isOutdated = this.oldDisks.isOutdated(server.id)
     if (isOutdated) ensemble.log.reach('a voter learns that its disk is outdated')
+    // A stopping server records its last commit, but no longer reports the append before it as durable.
+    const stored = isServing && promised.unsynced.length > 0 ? superblockOf(server.machine.disk)?.committed : undefined
     const isDurableCommit = (zxid: Zxid): boolean => {
-      const log = upTo(promised.durable.log, zxid)
+      const isStored = stored !== undefined && Zxids.equals(zxid, stored)
+      const log = upTo((isStored ? latest(promised) : promised.durable).log, zxid)
       return Zxids.equals(log.zxid, zxid) && logs.isDelivered(log)
     }
     return (tag) => {
