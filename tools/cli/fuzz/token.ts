@@ -27,7 +27,7 @@ const parse = (json: string): Either<string, Replayable> =>
   isHostJson(json) ? readJson(hostSchedule, json) : parseScenario(json)
 
 /** Advice for errors about an invalid token. */
-export const TOKEN_HINT = 'Pass the full token that this version of zab fuzz printed, or a file that contains it'
+export const TOKEN_HINT = `Pass the full token (${PREFIX}…) that this version of zab fuzz printed, or a file that contains it`
 
 const notAToken = (why: string): string => `invalid replay token: ${why}. ${TOKEN_HINT}`
 
