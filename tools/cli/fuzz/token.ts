@@ -20,14 +20,18 @@ export const packToken = (scenario: Replayable): string => {
 }
 
 /** Decodes a replay token or its plain JSON form. Returns Left for invalid input. The reader of JSON names a comment or a fence. */
-export const unpackToken = (text: string): Either<string, Replayable> =>
-  pipe(/^(?:[{[#`]|\/[/*])/.test(text) ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))
+export const unpackToken = (text: string): Either<string, Replayable> => {
+  // Such a text may be a schedule or a token with a remark before it, or any other file.
+  if (/^(?:[#`]|\/[/*])/.test(text))
+    return mapLeft((why: string) => notAToken(`it lacks the prefix "${PREFIX}", and ${why}`))(parse(text))
+  return pipe(/^[{[]/.test(text) ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))
+}
 
 const parse = (json: string): Either<string, Replayable> =>
   isHostJson(json) ? readJson(hostSchedule, json) : parseScenario(json)
 
 /** Advice for errors about an invalid token. */
-export const TOKEN_HINT = `Pass the full token (${PREFIX}…) that this version of zab fuzz printed, or a file that contains it`
+export const TOKEN_HINT = 'Pass the full token that this version of zab fuzz printed, or a file that contains it'
 
 const notAToken = (why: string): string => `invalid replay token: ${why}. ${TOKEN_HINT}`
 
