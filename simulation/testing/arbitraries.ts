@@ -1,8 +1,9 @@
 /** The fast-check arbitraries for faults. They are built with the caller's copy of fast-check. */
 import type * as FastCheck from 'fast-check'
 import type { Arbitrary } from 'fast-check'
+import { checkArguments, flag, optionsOf } from '../../src/client/validation.js'
 import type { Fault } from './fault.js'
-import { DEFAULT_FAULTS, isMessageFault, isProcessFault, PROCESS_FAULTS } from './fault.js'
+import { DEFAULT_FAULTS, isMessageFault, isProcessFault, OPERATOR_FAULTS, PROCESS_FAULTS } from './fault.js'
 
 /** The random choices of one run. */
 export interface Scenario {
@@ -12,6 +13,17 @@ export interface Scenario {
   readonly faults: readonly Fault[]
 }
 
+/** The options of {@link Arbitraries.scenario}. */
+export interface ScenarioOptions {
+  /**
+   * Adds an operator, who deletes the nodes of locks, and stops all servers for two sessions. A holder learns of a
+   * deletion no sooner than its successor, so only a fencing token then keeps them apart. Defaults to false.
+   */
+  readonly hasOperator?: boolean | undefined
+}
+
+const scenarioOptions = optionsOf<ScenarioOptions>({ hasOperator: flag })
+
 /** Generators for `fc.property`. They produce only faults that Apache ZooKeeper can have too. */
 export interface Arbitraries {
   /** Generates one fault that follows one of the next 256 responses, and ends by itself. It suits any ensemble. */
@@ -20,7 +32,7 @@ export interface Arbitraries {
    * Generates a seed, and faults for the start of a run, for its later phases, and for its processes. It shrinks toward
    * fewer and earlier faults.
    */
-  readonly scenario: () => Arbitrary<Scenario>
+  readonly scenario: (options?: ScenarioOptions) => Arbitrary<Scenario>
 }
 
 /** Upper bounds of a random number. Each is equally likely, so that faults hit programs of very different sizes. */
@@ -45,6 +57,8 @@ interface Spread {
 const ENSEMBLE: Spread = { responses: [2, 8, 32, 256], atMost: { atStart: 6, inPhases: 24, inLongRun: 24 } }
 /** A process may get few responses, so its faults mostly wait for time or steps instead. */
 const PROCESSES: Spread = { responses: [1, 1, 8, 64], atMost: { atStart: 5, inPhases: 10, inLongRun: 12 } }
+/** The operator needs a program that has started up. */
+const OPERATOR: Spread = { responses: [8, 32, 64, 256], atMost: { atStart: 4, inPhases: 4, inLongRun: 6 } }
 
 interface Position {
   readonly phase?: number
@@ -97,10 +111,16 @@ export const arbitraries = (fc: Omit<typeof FastCheck, 'default'>): Arbitraries 
     early(ofProcess, PROCESSES),
     late(ofProcess, PROCESSES),
   ]
+  const ofOperator = fc.constantFrom(...OPERATOR_FAULTS)
+  const withOperator = [...lists, early(ofOperator, OPERATOR), late(ofOperator, OPERATOR)]
   // The seed does not shrink, because a different seed gives an unrelated run.
   const seed = fc.noShrink(fc.noBias(fc.nat()))
   return {
     fault: () => placed(ofEnsemble, atStart(ENSEMBLE)),
-    scenario: () => fc.tuple(seed, ...lists).map(([seed, ...faults]) => ({ seed, faults: faults.flat() })),
+    scenario: (options = {}) => {
+      checkArguments('scenario', { options: scenarioOptions }, [options])
+      const chosen = options.hasOperator === true ? withOperator : lists
+      return fc.tuple(seed, ...chosen).map(([seed, ...faults]) => ({ seed, faults: faults.flat() }))
+    },
   }
 }

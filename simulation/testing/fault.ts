@@ -24,8 +24,11 @@ interface Matching extends Targeted {
 
 /** @inline */
 interface Lasting {
-  /** The duration of the fault in milliseconds. `session` is just long enough to expire the client's session. */
-  readonly ms?: number | 'session' | undefined
+  /**
+   * The duration of the fault in milliseconds. `session` is just long enough to expire the client's session.
+   * `twoSessions` is twice that, so the client also gives up the session if no server responds.
+   */
+  readonly ms?: number | 'session' | 'twoSessions' | undefined
 }
 
 /** A fault that waits for the next matching write or watch event. Without `client`, it matches any client. */
@@ -64,6 +67,15 @@ export type EnsembleFault =
   /** Waits until a client appears to hold a lock, and blocks its traffic, by default until its session has expired. */
   | ({ readonly kind: 'cutHolder' } & Lasting)
 
+/** An operator deletes a node of a lock, as soon as there is one. Any ephemeral sequential node counts. */
+export interface LockFault {
+  readonly kind: 'deleteLock'
+  /** Matches only nodes whose path starts with this text. Of several locks, the fault hits the first by path. */
+  readonly path?: string | undefined
+  /** The node's place in the lock's queue. Defaults to 0, which is the holder's. */
+  readonly place?: number | undefined
+}
+
 /** A fault in a function that {@link Ensemble.process} runs. */
 export interface ProcessFault {
   /** The process crashes and restarts after `ms`, or its timers, input and awaits stop for `ms`. */
@@ -71,7 +83,7 @@ export interface ProcessFault {
   /** The process's number. Processes are numbered from 0. Defaults to the process that ran last. */
   readonly process?: number | undefined
   /** The duration in milliseconds. `session` is just long enough to expire the longest session. */
-  readonly ms?: number | 'session' | undefined
+  readonly ms?: number | 'session' | 'twoSessions' | undefined
   /** Postpones the fault by this many milliseconds, from the end of `after`. */
   readonly afterMs?: number | undefined
   /** Then postpones it until this process, or by default any, has resumed this often from an await, a timer or input. */
@@ -79,7 +91,7 @@ export interface ProcessFault {
 }
 
 /** A fault without `phase` and `after`. */
-export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | ProcessFault | ServerFault
+export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | LockFault | ProcessFault | ServerFault
 
 /** A failure for {@link Ensemble.inject}, as plain data. The default durations are in docs/testing.md. */
 export type Fault = ImmediateFault & {
@@ -141,6 +153,15 @@ export const PROCESS_FAULTS: readonly ProcessFault[] = [
   { kind: 'pauseProcess', ms: 1000 },
 ]
 
+/** The faults that `scenario` adds with an operator. No lock can keep its holders apart after a deletion. */
+export const OPERATOR_FAULTS: readonly (LockFault | EnsembleFault)[] = [
+  { kind: 'deleteLock' },
+  { kind: 'deleteLock' },
+  { kind: 'deleteLock', place: 1 },
+  { kind: 'crashEnsemble', ms: 'twoSessions' },
+  { kind: 'crashEnsemble', ms: 'twoSessions' },
+]
+
 const MAX_TEXT = 1000
 
 /** An optional count or duration. */
@@ -151,9 +172,9 @@ const isClient = (value: unknown): value is number | SessionId | string =>
     : wholeNumber(0, MAX_NUMBER).is(value)
 const client = optional(fromGuard("a client's number, or a session id as a bigint or a string", isClient))
 const path = optional(t.refinement(textUpTo(MAX_TEXT), (text) => text.startsWith('/'), 'text that starts with /'))
-const isDuration = (value: unknown): value is number | 'session' =>
-  value === 'session' || wholeNumber(0, MAX_NUMBER).is(value)
-const ms = optional(fromGuard('a whole number of milliseconds, or "session"', isDuration))
+const isDuration = (value: unknown): value is number | 'session' | 'twoSessions' =>
+  value === 'session' || value === 'twoSessions' || wholeNumber(0, MAX_NUMBER).is(value)
+const ms = optional(fromGuard('a whole number of milliseconds, "session" or "twoSessions"', isDuration))
 
 /** Validates the fields of a fault other than `phase` and `after`. */
 export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'kind', {
@@ -171,6 +192,7 @@ export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'ki
   isolateLeader: { ms },
   crashLeader: { ms },
   crashEnsemble: { ms },
+  deleteLock: { path, place: optionalCount },
   crashProcess: { process: optionalCount, ms, afterMs: optionalCount, steps: optionalCount },
   pauseProcess: { process: optionalCount, ms, afterMs: optionalCount, steps: optionalCount },
   ...serverFaultFields,
@@ -192,6 +214,8 @@ export const isEnsembleFault = (fault: ImmediateFault): fault is EnsembleFault =
 export const isProcessFault = (fault: ImmediateFault): fault is ProcessFault =>
   fault.kind === 'crashProcess' || fault.kind === 'pauseProcess'
 
+const isServerFault = (fault: ImmediateFault): fault is ServerFault => Object.hasOwn(serverFaultFields, fault.kind)
+
 /** Returns whether the fault waits until a client appears to hold a lock. */
 export const awaitsHolder = ({ kind }: ImmediateFault): boolean => kind === 'isolateHolder' || kind === 'cutHolder'
 
@@ -205,8 +229,7 @@ export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {
 
 /** Formats a fault as one line, such as `loseResponse (client 0, path /lock)`. */
 export const showFault = (fault: Fault): string => {
-  if (!isMessageFault(fault) && !isClientFault(fault) && !isEnsembleFault(fault) && !isProcessFault(fault))
-    return showCommand(fault)
+  if (isServerFault(fault)) return showCommand(fault)
   const { kind, ...options } = fault
   const shown = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`${name} ${value}`]))
   return shown.length === 0 ? kind : `${kind} (${shown.join(', ')})`

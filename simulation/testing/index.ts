@@ -10,7 +10,7 @@
 export type { Client } from '../../src/client/api/client.js'
 export { isError } from '../../src/client/error.js'
 export type { ServerFault } from '../world/command.js'
-export type { Arbitraries, Scenario } from './arbitraries.js'
+export type { Arbitraries, Scenario, ScenarioOptions } from './arbitraries.js'
 export { arbitraries } from './arbitraries.js'
 export type { ClientOptions, Ensemble, EnsembleOptions, Listening } from './ensemble.js'
 export { createEnsemble } from './ensemble.js'
@@ -20,6 +20,7 @@ export type {
   Fault,
   FaultEffect,
   ImmediateFault,
+  LockFault,
   MessageFault,
   ProcessFault,
 } from './fault.js'

@@ -108,6 +108,19 @@ it.each([300, 5000, 100_000])('has faults for the second half of a uniform run o
   expect(scenarios.filter(({ faults }) => faults.some(isLate)).length).toBeGreaterThan(40)
 })
 
+it('deletes locks and stops the servers for two sessions only with an operator', async () => {
+  const countsOf = async (hasOperator: boolean): Promise<readonly number[]> => {
+    const scenarios = await fc.sample(arbitraries(fc).scenario({ hasOperator }), { seed: 1, numRuns: 100 })
+    const early = scenarios.map(({ faults }) => faults.filter(({ phase, after = 0 }) => !phase && after < 100))
+    return [
+      early.filter((faults) => faults.some(({ kind }) => kind === 'deleteLock')).length,
+      early.filter((faults) => faults.some((fault) => 'ms' in fault && fault.ms === 'twoSessions')).length,
+    ]
+  }
+  expect(await countsOf(false)).toEqual([0, 0])
+  expect(Math.min(...(await countsOf(true)))).toBeGreaterThan(30)
+})
+
 it.each([...new Set(DEFAULT_FAULTS)])('never ends a session before its timeout with %j', async (fault) => {
   const sessionTimeoutMs = 30_000
   // The leader notices an expiry within a few ticks of 2 s.

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { Client, Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble, isError } from '../../../simulation/testing/index.js'
 import { operation } from '../../../src/client/api/index.js'
+import { READ_ONLY } from '../../../src/service/acl.js'
 import { untyped } from '../../support/untyped.js'
 
 type Program = (ensemble: Ensemble, client: Client, other: Client) => Promise<void>
@@ -270,6 +271,54 @@ it('crashEnsemble outlasts the session at its client, but not at the servers', (
     expect(client.state).toBe('expired')
     expect(await ensemble.client().exists('/lock')).toBeDefined()
   }))
+
+it('crashEnsemble for two sessions ends a long session at its client, which one session does not', async () => {
+  const stateAfter = (ms: 'session' | 'twoSessions') => {
+    const ensemble = createEnsemble({ tickTimeMs: 500, sessionTimeoutMs: 10_000 })
+    return ensemble.run(async () => {
+      const client = ensemble.client()
+      await client.sync()
+      await ensemble.inject({ kind: 'crashEnsemble', ms })
+      await ensemble.sleep(30_000)
+      return client.state
+    })
+  }
+  expect([await stateAfter('session'), await stateAfter('twoSessions')]).toEqual(['connected', 'expired'])
+})
+
+describe('deleteLock', () => {
+  it('waits for a node of its lock, and then deletes that of the holder', () =>
+    check(async (ensemble, client, other) => {
+      const spared = await other.lock('/another')
+      await ensemble.inject({ kind: 'deleteLock', path: '/lock', place: 1 })
+      const first = await client.lock('/lock')
+      const next = other.lock('/lock')
+      await ensemble.sleep(500)
+      expect([ensemble.faults().length, first.signal.aborted]).toEqual([1, false])
+      await ensemble.inject({ kind: 'deleteLock', path: '/lock' })
+      expect((await next).token).toBeGreaterThan(first.token)
+      await ensemble.sleep(100)
+      expect([first.signal.reason, spared.signal.aborted]).toMatchObject([{ code: 'NONODE' }, false])
+    }))
+
+  it('completes after an outage', () =>
+    check(async (ensemble, client) => {
+      const { path } = await client.lock('/lock')
+      await ensemble.inject([{ kind: 'deleteLock' }, { kind: 'crashEnsemble' }])
+      expect(ensemble.tree()).not.toHaveProperty([path])
+    }))
+
+  it('has no effect on a node that an ACL protects', () => {
+    const ensemble = createEnsemble()
+    return ensemble.run(async () => {
+      const client = ensemble.client()
+      const { path } = await client.lock('/lock')
+      await client.setAcl('/lock', READ_ONLY)
+      await ensemble.inject({ kind: 'deleteLock' })
+      expect([path in ensemble.tree(), ensemble.faults()]).toEqual([true, []])
+    })
+  })
+})
 
 it('heal ends the delays that have begun, and the timer that restarts a crashed leader', () =>
   check(
