@@ -14,8 +14,6 @@ export interface FuzzTarget {
   /** See `WorldOptions`. */
   readonly hasBudgets?: boolean
   readonly checkers?: readonly Checker[]
-  /** Replaces `checkers` in simulations of service features, where the long log makes refinement too slow. */
-  readonly checkersWithProfile?: readonly Checker[]
   /** Follow the other checkers in every run. */
   readonly lastCheckers?: readonly Checker[]
 }
@@ -24,14 +22,12 @@ export interface FuzzTarget {
 export const makeExecutor =
   (target: FuzzTarget, monitors: readonly Checker[] = []) =>
   (options: WorldOptions, commands: readonly Command[]): Run => {
-    const { program, rules, checkers, checkersWithProfile, lastCheckers = [], hasBudgets } = target
-    // A run with a service profile has a long log, so it needs the cheaper checkers.
-    const targetCheckers = options.profile === undefined ? checkers : checkersWithProfile
+    const { program, rules, checkers, lastCheckers = [], hasBudgets } = target
     const targetOptions: WorldOptions = {
       ...options,
       ...(hasBudgets === undefined ? {} : { hasBudgets }),
       ...(rules === undefined ? {} : { rules }),
-      checkers: [...(targetCheckers ?? options.checkers ?? []), ...lastCheckers, ...monitors],
+      checkers: [...(checkers ?? options.checkers ?? []), ...lastCheckers, ...monitors],
     }
     return runSchedule(targetOptions, commands, program)
   }

@@ -66,13 +66,12 @@ export const logOf = ({ base, entries }: Pick<DurableState<unknown>, 'base' | 'e
 /** Returns the last zxid on the disk. */
 export const lastZxidOn = ({ base, entries }: DurableState<unknown>): Zxid => Sequences.last(entries)?.zxid ?? base
 
-/** Returns the log on disk, followed by the appends at the front of the write queue. */
-const visibleLog = ({ disk, writes }: Storage<unknown>): readonly Zxid[] => [
-  ...logOf(disk),
-  ...writes
-    .slice(0, visibleCount(writes))
-    .flatMap(({ durable }) => (durable.kind === 'Append' ? durable.entries.map(({ zxid }) => zxid) : [])),
-]
+/** Returns the end of the log before the queued write at `index`. Only appends may precede that write. */
+const lastZxidBefore = ({ disk, writes }: Storage<unknown>, index: number): Zxid => {
+  const previous = writes[index - 1]?.durable
+  if (previous?.kind !== 'Append') return lastZxidOn(disk)
+  return previous.entries.at(-1)?.zxid ?? lastZxidBefore({ disk, writes }, index - 1)
+}
 
 /** Counts the writes before the first one that holds back later appends: [Append, Truncate, Append] gives 1. */
 const visibleCount = (writes: readonly PendingWrite<unknown>[]): number => {
@@ -111,11 +110,13 @@ const observeAppends = ({ disk, writes }: Storage<unknown>, from: number): reado
   writes.slice(from, visibleCount(writes)).flatMap(({ durable, epoch }, index): readonly Observation[] => {
     const last = durable.kind === 'Append' ? durable.entries.at(-1) : undefined
     if (durable.kind !== 'Append' || last === undefined) return []
-    // Check the entries against the proposals, extend the abstract log, then compare it with the real log.
+    // Check the entries against the proposals, extend the abstract log, then compare it with the real log. Earlier
+    // observations have compared the prefix, so the cost does not grow with the log.
+    const suffix = [lastZxidBefore({ disk, writes }, from + index), ...durable.entries.map(({ zxid }) => zxid)]
     return [
       { kind: 'HasEntries', entries: durable.entries },
       { kind: 'Logged', epoch, zxid: last.zxid },
-      { kind: 'HasLog', log: visibleLog({ disk, writes: writes.slice(0, from + index + 1) }) },
+      { kind: 'HasLog', log: suffix },
     ]
   })
 

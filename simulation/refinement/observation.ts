@@ -51,7 +51,7 @@ interface Details {
   readonly Sent: { readonly to: ServerId; readonly claim: SentClaim }
   /** The last zxid in an ACKEPOCH. It decides between DIFF and TRUNC, so it matters after a repeated promise too. */
   readonly ReportedLog: { readonly zxid: Zxid }
-  /** `log` lists the zxid of the snapshot, followed by the zxids of the entries. */
+  /** `log` lists the zxids of a suffix of the log, after that of the snapshot or entry which precedes it. */
   readonly HasLog: { readonly log: readonly Zxid[] }
   readonly HasEntries: { readonly entries: readonly Entry<unknown>[] }
   readonly HasEpochs: { readonly acceptedEpoch: Epoch; readonly currentEpoch: Epoch }
