@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { between, objects, sample } from '../../../simulation/schedules/combinators.js'
 import type { Episode, Workload } from '../../../simulation/schedules/episodes.js'
 import { crash, episodes, restart, slowDisk, wait } from '../../../simulation/schedules/episodes.js'
-import { COMMANDS_PER_SCHEDULE, workloads } from '../../../simulation/schedules/workloads/workloads.js'
+import { LONG_SCHEDULE, workloads } from '../../../simulation/schedules/workloads/workloads.js'
 import type { Command } from '../../../simulation/world/command.js'
 import type { FaultName } from '../../../simulation/world/faults.js'
 import { faultNames, isAllowed } from '../../../simulation/world/faults.js'
@@ -25,7 +25,7 @@ const isHarmless = isAllowed(faultNames.filter((fault) => !DAMAGE.includes(fault
 
 /** Draws a small committed window and three consecutive workloads, from the seed in the options. */
 const scheduleOf = (options: WorldOptions, mix: readonly Workload[]): Schedule => {
-  const workload = fc.constantFrom(...mix).chain((chosen) => chosen(options, COMMANDS_PER_SCHEDULE))
+  const workload = fc.constantFrom(...mix).chain((chosen) => chosen(options, LONG_SCHEDULE))
   const schedule = fc.record({
     options: objects(options, { committedWindow: between(1, 6) }),
     commands: fc.tuple(workload, workload, workload).map((parts) => parts.flat().filter(isHarmless)),
