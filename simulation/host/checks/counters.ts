@@ -14,9 +14,9 @@ export const checkCounters = async (
   network: Network,
   servers: readonly Server[],
 ): Promise<void> => {
+  // The port shows its own counts only at its limits, where contract/clients.ts checks them.
+  await Promise.all(servers.map((server) => flood(ensemble, network, server, [PORTS.client])))
   for (const server of servers) {
-    // The port shows its own counts only at its limits, where contract/clients.ts checks them.
-    await flood(ensemble, network, server, [PORTS.client])
     if (!(await ensemble.loop.waitFor(() => findMismatch(server) === undefined, LIMIT_MS)))
       ensemble.log.report('COUNTERS', `server ${server.id} ${findMismatch(server)}`)
   }

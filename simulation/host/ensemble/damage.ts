@@ -165,9 +165,15 @@ const select = ({ disk, written }: Machine, { family, age = 0, isConfiguration }
   return candidates[age % candidates.length]
 }
 
+/** The decoded superblocks by their bytes, which the simulated disk never modifies. */
+const superblocks = new WeakMap<Uint8Array, Superblock | undefined>()
+
 /** Returns undefined if the superblock is missing or invalid. */
-export const superblockOf = (disk: SimulatedDisk): Superblock | undefined =>
-  decodeSuperblock(disk.read(disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? ''))
+export const superblockOf = (disk: SimulatedDisk): Superblock | undefined => {
+  const bytes = disk.read(disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? '')
+  if (!superblocks.has(bytes)) superblocks.set(bytes, decodeSuperblock(bytes))
+  return superblocks.get(bytes)
+}
 
 /** Returns the reason why a server need not notice this damage to a data file, if there is one. */
 const excuseForData = (server: Server, change: Change): Excuse | undefined => {

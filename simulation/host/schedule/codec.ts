@@ -162,6 +162,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   firstCut: positive,
   isDeclared: flag,
   tearsSectors: flag,
+  copyPercent: optional(wholeNumber(1, 100)),
   memoryKiB: optional(wholeNumber(1024, MAX_NUMBER)),
   limits: optional(smallLimits),
   commands: arrayOf(hostCommand, 'a list of commands'),

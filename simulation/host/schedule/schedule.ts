@@ -45,11 +45,13 @@ export interface HostSchedule {
   readonly isDeclared?: true
   /** Lets a power cut keep any sectors of a write, and not only a prefix. */
   readonly tearsSectors?: true
+  /** The share of the sampled moments at which a copy of a disk is recovered. By default, all of them. */
+  readonly copyPercent?: number
   /** The memory of each server, from which it derives its limits. */
   readonly memoryKiB?: number
   readonly limits?: SmallLimits
   readonly commands: readonly HostCommand[]
-  /** Adds the final phase. Every generated schedule has it, until shrinking finds that a failure does not need it. */
+  /** Adds the final phase. Half of the generated schedules have it. */
   readonly final?: FinalConditions
   /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
   readonly fingerprint?: number

@@ -13,7 +13,7 @@ type Content = Uint8Array
 
 interface Change {
   readonly apply: (content: Content, kept: Kept) => Content
-  /** True for a completed durable write. It stays pending, so that an earlier change cannot undo it in a crash. */
+  /** True for a completed durable write. It stays pending behind an earlier change, which must not undo it in a crash. */
   isStored: boolean
 }
 
@@ -148,6 +148,7 @@ const syncLastChange = (inode: Inode): void => {
   if (last === undefined) return
   inode.durable = last.apply(inode.durable, 1)
   last.isStored = true
+  if (inode.pending.length === 1) inode.pending = []
 }
 
 const changeEntries = (entries: Map<string, Inode>, change: EntryChange): void => {
@@ -179,6 +180,10 @@ const copyOf = (directories: ReadonlyMap<string, Directory>): Map<string, Direct
 
 const mapValues = <A, B>(map: ReadonlyMap<string, A>, convert: (value: A) => B): Map<string, B> =>
   new Map([...map].map(([key, value]) => [key, convert(value)]))
+
+/** The checkers list files at many steps, and `path.join` would normalize each name again. */
+const pathIn = (directory: string, name: string): string =>
+  directory.length > 1 ? `${directory}/${name}` : path.join(directory, name)
 
 /** Creates a disk. It is empty unless it continues an earlier one. */
 export const makeDisk = (directories = new Map<string, Directory>()): SimulatedDisk => {
@@ -215,7 +220,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     directories.get(path.dirname(location))?.current.get(path.basename(location))
 
   const paths = (): readonly string[] =>
-    [...directories].flatMap(([name, { current }]) => [...current.keys()].map((file) => path.join(name, file)))
+    [...directories].flatMap(([name, { current }]) => [...current.keys()].map((file) => pathIn(name, file)))
 
   const subdirectoriesOf = (parent: string): readonly string[] =>
     [...directories.keys()]
@@ -323,7 +328,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     },
     taintedPaths: () =>
       [...directories].flatMap(([name, { current }]) =>
-        [...current].filter(([, inode]) => inode.isTainted).map(([file]) => path.join(name, file)),
+        [...current].filter(([, inode]) => inode.isTainted).map(([file]) => pathIn(name, file)),
       ),
     put: (location, content) => {
       const inode: Inode = { current: content, durable: content, pending: [] }

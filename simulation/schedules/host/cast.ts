@@ -6,9 +6,6 @@ import { objects } from '../combinators.js'
 import type { Enabled } from './swarm.js'
 import type { Setup } from './setups.js'
 
-/** More rounds would reach older ensembles, but fewer try more settings and limits per minute. */
-const ROUNDS = 3
-
 /** The choices that several rounds of a schedule share. */
 export interface Cast {
   readonly enabled: Enabled
@@ -24,7 +21,10 @@ export interface Cast {
 /** Returns the size of the largest minority. */
 export const minorityOf = (voters: number): number => (voters - 1) >> 1
 
-/** Generates the cast of each round. The victims may change once, because a repaired server counts as intact. */
+/**
+ * Generates the cast of each round. Two rounds suffice to lose a write, and short schedules try more settings and limits
+ * per minute. A third round has its own victims, because a repaired server counts as intact.
+ */
 export const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<readonly Cast[]> => {
   const { voters, observers, joiners = 0 } = setup
   const zooCfg = zooCfgOf(setup)
@@ -36,8 +36,8 @@ export const casts = (setup: Setup, enabled: Enabled): fc.Arbitrary<readonly Cas
     { victims: fc.shuffledSubarray(servers.slice(0, voters), sizes) },
   )
   return fc
-    .tuple(cast, cast, fc.constantFrom(ROUNDS, ROUNDS - 1))
-    .map(([first, second, change]) => Array.from({ length: ROUNDS }, (_, index) => (index < change ? first : second)))
+    .tuple(cast, cast, fc.constantFrom(2, 2, 2, 3))
+    .map(([first, second, count]) => [first, first, second].slice(0, count))
 }
 
 /**

@@ -25,7 +25,7 @@ interface Plan {
   readonly lastId: ServerId
 }
 
-/** Makes two changes, or replaces three founders one after another. Each change ends before the next begins. */
+/** Makes one or two changes, or replaces three founders one after another. Each change ends before the next begins. */
 export const memberChanges = (cast: Cast): HostSteps => {
   const { observers, voters } = cast
   const enabled = new Set([...cast.enabled].filter((name) => name !== 'reconfigure'))
@@ -57,7 +57,11 @@ export const memberChanges = (cast: Cast): HostSteps => {
         ),
       ),
     )
-  return weighted([1, founders], [3, all(from(first, [memberChange, memberChange]))])
+  return weighted(
+    [1, founders],
+    [3, all(from(first, [memberChange, memberChange]))],
+    [6, all(from(first, [memberChange]))],
+  )
 }
 
 /** Restores the ensemble by the runbook, on the same hosts or with one new host, and sometimes again. */

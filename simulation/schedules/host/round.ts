@@ -1,4 +1,4 @@
-/** Draws one round, and the conditions that outlast all rounds. */
+/** Draws the rounds, and the conditions that outlast all rounds. */
 import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { FIREWALL_IDLE_MS } from '../../host/checks/final-phase.js'
@@ -20,8 +20,21 @@ export const lasting = ({ voters, observers }: Setup): HostSteps => [
   { kind: 'firewall', idleMs: FIREWALL_IDLE_MS },
 ]
 
-/** Stops the absent servers and perhaps more, starts the others, checks them and writes. */
-export const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
+/** Generates all rounds from their casts and absent servers. One of them has trouble. */
+export const rounds = (plans: readonly (readonly [Cast, readonly ServerId[]])[]): HostSteps =>
+  fc
+    .nat(plans.length - 1)
+    .chain((troubled) =>
+      all(plans.map(([cast, absent], index) => round(cast, absent, index === troubled ? trouble(cast) : []))),
+    )
+
+const trouble = (cast: Cast): HostSteps => [
+  [sometimes(50, roam, wait(100)), sometimes(25, slowRead)],
+  [sometimes(50, disturbance(cast)), sometimes(50, troubledJoin(cast)), drill(cast)],
+]
+
+/** Stops the absent servers and perhaps more, starts the others, checks them and writes. The episodes follow. */
+const round = (cast: Cast, absent: readonly ServerId[], episodes: HostSteps): HostSteps => {
   const { enabled, servers, victims } = cast
   const present = servers.filter((id) => !absent.includes(id))
   const start: HostCommand = { kind: 'start', group: present }
@@ -42,10 +55,9 @@ export const round = (cast: Cast, absent: readonly ServerId[]): HostSteps => {
     [start, { kind: 'check', orStartAll: true }, write],
     // The absent servers miss more than one epoch.
     sometimes(35, stopSome(false), start, write),
-    [sometimes(30, roam, wait(100)), sometimes(10, slowRead)],
-    [sometimes(80, disturbance(cast)), sometimes(65, troubledJoin(cast)), drill(cast), sometimes(25, drill(cast))],
+    episodes,
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
-    sometimes(40, runbook(cast, EARLY_RUNBOOKS)),
+    sometimes(15, runbook(cast, EARLY_RUNBOOKS)),
     // A server records its progress every second.
     sometimes(60, wait(1200)),
   ]

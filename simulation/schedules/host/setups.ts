@@ -126,18 +126,21 @@ export const setups = (voters: number | undefined, observers: number, enabled: E
     [enabled.has('tornSectors') ? { tearsSectors: true } : {}],
     [{}, {}, {}, { memoryKiB: 16_384 }],
     [{}, {}, { isDeclared: true }],
+    // Most copies repeat the moments of other schedules.
+    [{ copyPercent: 25 }, { copyPercent: 25 }, { copyPercent: 25 }, {}],
   ]
   const required = objects(
     { level: 'host' },
     {
       seed: fc.nat(0xffff_ffff),
-      voters: voters === undefined ? fc.constantFrom(3, 3, 3, 5) : fc.constant(voters),
+      voters: voters === undefined ? weighted([6, fc.constant(3)], [1, fc.constant(5)]) : fc.constant(voters),
       observers: weighted([3, fc.constant(0)], [1, fc.nat(observers)]),
       settings: settings.map((all) => all.filter((pairs) => pairs !== '')),
-      final: finalConditions(enabled),
     },
   )
-  const limited = merged(required, weighted([1, fc.constant({})], [3, smallLimits(voters)]))
+  // The final phase costs as much as the commands do.
+  const phase = fc.oneof(fc.constant({}), objects({}, { final: finalConditions(enabled) }))
+  const limited = merged(merged(required, phase), weighted([1, fc.constant({})], [3, smallLimits(voters)]))
   const firstCut = weighted(
     [2, fc.constant({})],
     [Number(enabled.has('crash')), objects({}, { firstCut: between(1, 200) })],

@@ -26,7 +26,7 @@ const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
   busyLink: 2,
   foreignDisk: 4,
   // It replaces the rounds.
-  memberCommand: 2,
+  memberCommand: 3,
 }
 /** Locks are at risk only when these faults strike, and late heartbeats matter only to short sessions. */
 const COMPANIONS: Partial<Readonly<Record<AnyFault, readonly AnyFault[]>>> = {

@@ -30,8 +30,11 @@ export class ClientCheck implements HostHooks {
   /** The address of each open socket. */
   private readonly open = new Map<TcpSocket, string | undefined>()
   private readonly writer = new Writer()
+  private readonly zooCfg: Readonly<Record<string, string>>
 
-  constructor(private readonly context: Context) {}
+  constructor(private readonly context: Context) {
+    this.zooCfg = zooCfgOf(context.ensemble.schedule)
+  }
 
   opened(_: number, socket: TcpSocket): void {
     if (socket.port !== PORTS.client) return
@@ -49,8 +52,8 @@ export class ClientCheck implements HostHooks {
 
   /** A server must refuse a client exactly when its open sockets have reached a limit, in total or from that address. */
   private checkLimit({ destroyed: isRefused, remoteAddress }: TcpSocket): void {
-    const { ensemble, report } = this.context
-    const { maxClientCnxns = DEFAULT_MAX_CLIENTS, maxCnxns } = zooCfgOf(ensemble.schedule)
+    const { report } = this.context
+    const { maxClientCnxns = DEFAULT_MAX_CLIENTS, maxCnxns } = this.zooCfg
     const [perAddress, total] = [Number(maxClientCnxns) || Infinity, Number(maxCnxns) || Infinity]
     const fromAddress = [...this.open.values()].filter((address) => address === remoteAddress).length
     const isFull = fromAddress >= perAddress || this.open.size >= total

@@ -90,6 +90,8 @@ export class Copies {
   /** Copies the disk now, and checks the copy in the background. */
   private recover(context: Context, moment: string, cut: Cut): void {
     const { ensemble, promised, server } = context
+    const { copyPercent } = ensemble.schedule
+    if (copyPercent !== undefined && this.random.below(100) >= copyPercent) return
     const disk = CUTS[cut](server.machine.disk, this.random.below(2 ** 32))
     const copy: Copy = {
       disk,
