@@ -9,6 +9,7 @@ import { SessionClient } from '../../../src/client/api/session-client.js'
 import type { ClientTransport } from '../../../src/client/api/transport.js'
 import { isError } from '../../../src/client/error.js'
 import { ClientSession } from '../../../src/client/shell/session.js'
+import { limits } from '../../../src/configuration/limits.js'
 import type { Network } from '../../../src/host/host.js'
 import { showAddress } from '../../../src/transport/address.js'
 import { inTurn, pick, shuffle } from '../../world/random.js'
@@ -169,7 +170,12 @@ export class Contenders {
     const { loop } = ensemble
     const members = shuffle(loop.random, ensemble.members())
     const servers = members.map(({ machine }) => ({ host: machine.node.ip, port: PORTS.client }))
-    const config = { ...protocolConfig(servers.length, sessionTimeoutMs), reconnectDelayMs: RECONNECT_DELAY_MS }
+    const windowBytes = ensemble.schedule.limits?.requestWindowBytes ?? limits.requestWindowBytes
+    const config = {
+      ...protocolConfig(servers.length, sessionTimeoutMs),
+      reconnectDelayMs: RECONNECT_DELAY_MS,
+      windowBytes,
+    }
     let channel: Pick<ClientSession<never>, 'dropConnection'> | undefined
     const transport: ClientTransport = {
       servers: servers.map(showAddress),

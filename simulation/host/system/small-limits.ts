@@ -41,9 +41,11 @@ export const SMALL_LIMITS = {
   watchesPerStep: [1],
   endedNodesPerStep: [1],
   expiredPerStep: [1],
+
+  requestWindowBytes: [1, 400],
 } as const satisfies Partial<Record<keyof Limits, readonly number[]>>
 
-/** The limits that differ from the defaults. They apply to every server, for the whole run. */
+/** The limits that differ from the defaults. They apply to every server and recipe, for the whole run. */
 export type SmallLimits = { readonly [Name in keyof typeof SMALL_LIMITS]?: number }
 
 const smallest = new Map(Object.entries(SMALL_LIMITS).map(([name, [value]]) => [name, value]))

@@ -106,6 +106,7 @@ export const protocolConfig = (
         : Math.min(timeoutMs / servers, timeoutMs * (followsSilence ? SHARE_AFTER_SILENCE : MAX_SHARE)),
     ),
   expiresLocally: true,
+  countsFromSending: true,
   // The `Requests` class already limits the application's requests. Internal cleanup requests must never be throttled.
   maxPending: Infinity,
 })

@@ -1,9 +1,10 @@
 /** Wraps requests in promises. When a request fails, its error shows whether it may still have been applied. */
-import type { MultiOperation } from '../../service/request.js'
 import type { Reply } from '../../service/response.js'
 import { encodeClientRequest } from '../../wire/client.js'
 import { Writer } from '../../wire/jute.js'
 import type { ClientOperation, OperationOutcome } from '../protocol.js'
+import { isInterrupted } from '../protocol.js'
+import { sizeOf } from '../send-window.js'
 import type { ErrorDetails } from '../error.js'
 import { ZooKeeperError } from '../error.js'
 import type { AbortListeners } from './abort-listeners.js'
@@ -44,7 +45,7 @@ export class Requests {
   send(operation: ClientOperation, options: RequestOptions = {}, complete?: Completion): Promise<Reply> {
     const { transport, channel } = this.context
     const { signal, timeoutMs = this.options.requestTimeoutMs ?? defaults.requestTimeoutMs } = options
-    const serverPath = pathOf(operation)
+    const serverPath = 'path' in operation ? (operation.path ?? undefined) : undefined
     const path = serverPath && this.context.clientPath(serverPath)
     const bytes = sizeOf(operation)
     return new Promise((resolve, reject) => {
@@ -124,7 +125,8 @@ class CancellableRequest implements PendingRequest {
     complete?.(outcome.kind === 'Answered' ? outcome.reply : undefined, this.isCancelled)
     if (outcome.kind === 'Answered') return resolve(outcome.reply)
     if (this.isCancelled) return
-    if (outcome.kind !== 'Unknown') return reject(this.context.endError(path))
+    if (!isInterrupted(outcome)) return reject(this.context.endError(path))
+    if (outcome.kind === 'Unsent') return reject(new ZooKeeperError('CONNECTIONLOSS', 'unsent', { path }))
     reject(new ZooKeeperError('CONNECTIONLOSS', 'unknown', { path, reason: sizeAsCause(operation) }))
   }
 
@@ -162,17 +164,4 @@ const sizeAsCause = (request: ClientOperation): string | undefined => {
   return bytes > NOTABLE_REQUEST_BYTES
     ? `if this repeats, check whether the server's jute.maxbuffer is below the request's ${bytes} bytes`
     : undefined
-}
-
-/** The approximate size of a request without its path and data. */
-const OVERHEAD_BYTES = 100
-
-const pathOf = (operation: ClientOperation | MultiOperation): string | undefined =>
-  'path' in operation ? (operation.path ?? undefined) : undefined
-
-/** Estimates the size of a request in bytes, for the `maxPendingBytes` limit. */
-const sizeOf = (operation: ClientOperation | MultiOperation): number => {
-  if (operation.op === 'multi') return operation.operations.reduce((sum, each) => sum + sizeOf(each), 0)
-  const data = 'data' in operation ? (operation.data?.length ?? 0) : 0
-  return OVERHEAD_BYTES + (pathOf(operation)?.length ?? 0) + data
 }

@@ -2,6 +2,7 @@
 import { errorCode } from '../../service/error.js'
 import { watcherType } from '../../service/watcher-type.js'
 import type { ClientOperation } from '../protocol.js'
+import { isInterrupted } from '../protocol.js'
 import type { WatchedEvent, Watcher, WatcherKind } from '../watches.js'
 import { ALL, watchSetBy, WatchTable } from '../watches.js'
 import type { AbortListeners } from './abort-listeners.js'
@@ -134,9 +135,9 @@ export class WatchRegistry {
     this.channel.submit(
       { op: 'removeWatches', path, watcherType: watcherType.any },
       {
-        deliver: ({ kind }) => {
+        deliver: (outcome) => {
           // Retry an unacknowledged removal, because the client restores the watch when it reconnects.
-          if (kind === 'Unknown') this.orphans.add(path)
+          if (isInterrupted(outcome)) this.orphans.add(path)
           this.sweep(path)
         },
       },

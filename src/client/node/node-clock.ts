@@ -2,7 +2,9 @@
  * The clock of `zab/client`. It ignores a test runner's fake timers, because a real server's time passes regardless.
  * Inside `ensemble.run` of `zab/testing`, it follows simulated time.
  */
+import os from 'node:os'
 import timers from 'node:timers'
+import { limits } from '../../configuration/limits.js'
 import type { Clock } from '../../host/runtime/clock.js'
 
 type Timers = Pick<Clock, 'setTimeout' | 'setImmediate'>
@@ -42,10 +44,40 @@ const globals: typeof globalThis & { readonly [SIMULATED]?: () => Timers | undef
 
 const currentTimers = (): Timers => globals[SIMULATED]?.() ?? realTimers()
 
+/** On some systems, `os.uptime` counts whole seconds. */
+const UPTIME_STEP_MS = 1000
+
+/** Returns the lead of a clock that includes sleep over Node's monotonic clock, or undefined if a sandbox hides it. */
+const readLeadMs = (): number | undefined => {
+  try {
+    return 1000 * (os.uptime() - process.uptime())
+  } catch {
+    return undefined
+  }
+}
+
+const watchSleep: NonNullable<Clock['watchSleep']> = (onWake) => {
+  // Simulated time has no gaps.
+  if (globals[SIMULATED]?.() !== undefined) return () => undefined
+  let knownMs = readLeadMs()
+  const check = (): void => {
+    timer.refresh()
+    const leadMs = readLeadMs()
+    if (leadMs === undefined) return
+    const missedMs = leadMs - (knownMs ??= leadMs)
+    if (Math.abs(missedMs) <= UPTIME_STEP_MS) return
+    knownMs = leadMs
+    if (missedMs > 0) onWake(missedMs)
+  }
+  const timer = realTimers().setTimeout(check, limits.sleepCheckMs).unref()
+  return () => void timer.close()
+}
+
 export const nodeClock: Clock = {
   // Fake timers replace every other clock, but only simulated time replaces this one.
   nowMs: () => 1000 * process.uptime(),
   setTimeout: (run, afterMs) => currentTimers().setTimeout(run, afterMs),
   clearTimeout: (timer) => timer?.close(),
   setImmediate: (run) => currentTimers().setImmediate(run),
+  watchSleep,
 }

@@ -1,4 +1,5 @@
 /** Runs the client API on the sockets and timers of a host. */
+import { limits as defaultLimits, type Limits } from '../../configuration/limits.js'
 import type { Host } from '../../host/host.js'
 import type { Clock } from '../../host/runtime/clock.js'
 import { parseIpAddress } from '../../service/access/address.js'
@@ -29,6 +30,8 @@ const ASSUMED_ENSEMBLE_SIZE = 3
 export interface ClientHost extends Pick<Host, 'randomBytes'>, Pick<ClientTransport, 'reportError'> {
   readonly network: ClientNetwork
   readonly clock: Clock
+  /** The fuzzer passes a smaller limit. */
+  readonly limits?: Pick<Limits, 'requestWindowBytes'>
 }
 
 interface EstablishOptions extends SessionOptions {
@@ -51,7 +54,7 @@ export const establish = async (
 
 /** Returns a transport that tries the servers in the given order. */
 export const transportOver = (
-  { clock, network, randomBytes, reportError }: ClientHost,
+  { clock, network, randomBytes, reportError, limits = defaultLimits }: ClientHost,
   servers: readonly Address[],
   options: EstablishOptions,
 ): ClientTransport => {
@@ -62,6 +65,7 @@ export const transportOver = (
   const config = {
     ...protocolConfig(count, options.sessionTimeoutMs, options.connectTimeoutMs),
     reconnectDelayMs: RECONNECT_DELAY_MS,
+    windowBytes: limits.requestWindowBytes,
     startLogin: credentials && (() => ({ credentials, nonce: Buffer.from(randomBytes(18)).toString('base64') })),
   }
   return {

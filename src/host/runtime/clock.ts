@@ -5,6 +5,11 @@ export interface Clock {
   readonly setTimeout: (run: () => void, afterMs: number) => NodeJS.Timeout
   readonly clearTimeout: (timer: NodeJS.Timeout | undefined) => void
   readonly setImmediate: (run: () => void) => unknown
+  /**
+   * Reports each sleep of the machine soon after it wakes, because `nowMs` and the timers may have stood still. Returns a
+   * function that ends the reports. A clock that misses no time omits this.
+   */
+  readonly watchSleep?: (onWake: (missedMs: number) => void) => () => void
 }
 
 /** Looks up the global functions at each call, so that simulated time can replace them. */

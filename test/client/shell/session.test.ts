@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
 import { type ClientNetwork, ClientSession, CONNECTION_CLOSED } from '../../../src/client/shell/session.js'
+import { type Clock, globalClock } from '../../../src/host/runtime/clock.js'
 import { config, SESSION } from '../driver.js'
 import { ScriptedServer } from '../node/scripted-server.js'
 
@@ -12,7 +13,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 
 afterEach(() => void vi.useRealTimers())
 
 /** Starts a session. Every name has the addresses `a`, `b` and `c`. */
-const start = (hosts = ['127.0.0.1']) => {
+const start = (hosts = ['127.0.0.1'], clock: Clock = globalClock) => {
   const server = new ScriptedServer()
   const network = {
     dial: vi.fn<ClientNetwork['dial']>(server.dial),
@@ -25,6 +26,7 @@ const start = (hosts = ['127.0.0.1']) => {
   const session = new ClientSession<string>({
     servers,
     network,
+    clock,
     config,
     onSend,
     onNotice: (each) => notices.push(each),
@@ -48,6 +50,19 @@ it('writes the requests of one turn together, and announces only operations to o
   session.abandon()
   expect([write.mock.calls.length, latest().requests.length]).toEqual([1, 2])
   expect(onSend).toHaveBeenCalledExactlyOnceWith(1, SYNC)
+})
+
+it('counts a sleep of the machine as silence, and stops watching for one at its end', () => {
+  const stop = vi.fn()
+  const watchSleep = vi.fn<NonNullable<Clock['watchSleep']>>(() => stop)
+  const { session, notices, exchange } = start(undefined, { ...globalClock, watchSleep })
+  exchange()
+  const kinds = [2000, 4000].map((missedMs) => {
+    watchSleep.mock.lastCall?.[0](missedMs)
+    return notices.at(-1)?.kind
+  })
+  session.abandon()
+  expect([kinds, stop.mock.calls.length]).toEqual([['SessionConnected', 'ConnectionLost'], 1])
 })
 
 it('withdraws an operation that waits for the session', () => {
