@@ -88,7 +88,8 @@ export const makeCampaign = (options: CampaignOptions): Campaign => {
   return { next, progress: () => progress, reached }
 }
 
-const progressOf = ({ world }: Run): Progress => ({
+/** Returns the progress that one run has made. */
+export const progressOf = ({ world }: Run): Progress => ({
   cases: 1,
   steps: world.steps(),
   commits: world.commits().length,
@@ -100,7 +101,13 @@ const progressOf = ({ world }: Run): Progress => ({
  * all runs so far. Coverage counts three things: probes (named situations that the fuzzer should reach), clauses of
  * the specification, and outcomes of the clauses' conditions (premises).
  */
-const instrument = ({ subject, countingChecker }: CampaignOptions) => {
+export const instrument = ({
+  subject,
+  countingChecker,
+}: Pick<CampaignOptions, 'subject' | 'countingChecker'>): {
+  readonly execute: (scenario: Scenario) => Run
+  readonly reached: () => CampaignCoverage
+} => {
   const counts = new Map([...Object.values(probes), ...(countingChecker?.names ?? [])].map((name) => [name, 0]))
   const clauses = new Map<string, number>()
   // Wrap the protocol's rules, to count how often each premise is true and false.

@@ -1,21 +1,15 @@
 /** The search of `zab fuzz`: runs a campaign until a schedule fails or the budget ends, and shrinks the failure. */
 import type { CampaignCoverage, Progress, Shard } from './campaign.js'
-import { addProgress, makeCampaign, NO_PROGRESS } from './campaign.js'
-import { makeHostCampaign } from './host-campaign.js'
 import type { HostRun } from '../host/run.js'
 import { runHostSchedule } from '../host/run.js'
 import type { HostSchedule } from '../host/schedule/schedule.js'
 import { simplerHostSchedules } from '../schedules/host.js'
-import type { ScheduleConstraints } from '../schedules/schedules.js'
 import { shrink } from '../schedules/shrink.js'
 import { shrinkRun } from '../schedules/simplify.js'
 import type { AnyFault } from '../world/faults.js'
-import { faultNames, hostFaultNames } from '../world/faults.js'
-import type { CheckedSchedule, Run, Schedule } from '../checks/schedule.js'
+import type { CheckedSchedule, Schedule } from '../checks/schedule.js'
 import type { Level } from './levels.js'
-import { levelOfCase } from './levels.js'
-import type { CheckedRuns, FuzzSetup } from './subject.js'
-import { makeCountingChecker } from './subject.js'
+import type { CheckedRuns } from './subject.js'
 
 export interface FuzzOptions {
   /** The time limit in milliseconds. It is infinite if only `cases` limits the run. */
@@ -83,43 +77,10 @@ export type Checked = Pick<CheckedSchedule, 'violation'>
 export interface Search<R extends Checked> {
   /** Runs the next schedule. May abandon it once `isOver` returns true, and then resolves to undefined. */
   readonly next: (isOver: () => boolean) => Promise<R | undefined>
+  /** Returns whether schedules have started that `next` has not yet counted. They may finish after the budget. */
+  readonly isBusy?: () => boolean
   readonly progress: () => Progress
   readonly coverage: () => Omit<CampaignSummary, 'outcome' | 'endedBy' | 'seed' | 'shard' | 'elapsedMs' | 'progress'>
-}
-
-/**
- * Creates the campaign for this project's servers. Each level counts its own cases, so it draws the
- * same schedules with and without the other.
- */
-export const makeServerCampaign = (
-  target: FuzzSetup,
-  options: FuzzOptions,
-  levels: readonly Level[],
-): Search<Run | HostRun> => {
-  const { seed, shard, servers, observers } = options
-  const constraints = constraintsOf(target, options)
-  const countingChecker = makeCountingChecker()
-  const faults = hostFaultNames.filter((name) => options.faults.includes(name))
-  const campaigns = {
-    world: makeCampaign({ seed, shard, constraints, subject: target.subject, countingChecker }),
-    host: makeHostCampaign(seed, shard, { voters: servers, observers, faults }),
-  }
-  const { world, host } = campaigns
-  const progress = () => levels.map((level) => campaigns[level].progress()).reduce(addProgress, NO_PROGRESS)
-  return {
-    next: () => (levelOfCase(levels, progress().cases) === 'host' ? host.next() : Promise.resolve(world.next().run)),
-    progress,
-    coverage: () => {
-      const reached = world.reached()
-      const probes = { world: reached.probes, host: host.probes() }
-      return {
-        levels: Object.fromEntries(levels.map((level) => [level, campaigns[level].progress().cases])),
-        ...(levels.includes('world') && { checkedRuns: countingChecker.checkedRuns() }),
-        ...(levels.includes('host') && { excuses: host.excuses() }),
-        reached: { ...reached, probes: new Map(levels.flatMap((level) => [...probes[level]])) },
-      }
-    },
-  }
 }
 
 /** Runs random schedules. Returns the statistics, and the first failing run if there is one. */
@@ -131,7 +92,8 @@ export const search = async <R extends Checked>(
   const startMs = host.nowMs()
   const isOver = (): boolean => host.nowMs() - startMs >= budget || host.isStopped()
   let failed: R | undefined
-  while (failed === undefined && !isOver() && campaign.progress().cases < cases) {
+  const hasMore = (): boolean => campaign.progress().cases < cases && (campaign.isBusy?.() === true || !isOver())
+  while (failed === undefined && !host.isStopped() && hasMore()) {
     const run = await campaign.next(isOver)
     if (run?.violation !== undefined) failed = run
     await host.pause(campaign.progress())
@@ -213,31 +175,4 @@ const endingOf = (
   if (cases === wanted) return { outcome: 'held' }
   // A search that has not finished one schedule has checked nothing.
   return { outcome: wanted === Infinity && cases > 0 ? 'held' : 'incomplete', endedBy: 'budget' }
-}
-
-/**
- * Returns the limits on generated schedules. If the target has deadlines, a run ends by slowing the leader's disk,
- * crashing the leader and timing the recovery. That needs both faults to be allowed.
- */
-const constraintsOf = (
-  { fixed, subject, bug }: FuzzSetup,
-  { servers = DEFAULT_SERVERS, observers, clients, faults }: FuzzOptions,
-): ScheduleConstraints => {
-  const failover = subject.hasBudgets === true && faults.includes('crash') && faults.includes('slowDisk')
-  return {
-    voters: servers,
-    observers,
-    clients,
-    fixed: failover ? { ...fixed, failover } : fixed,
-    faults: faultNames.filter((name) => faults.includes(name)),
-    // An injected bug may name the workload that exposes it.
-    workloads: bug?.variation.schedule && [bug.variation.schedule],
-    // About a third of the runs exercise the service (ACLs, quotas, limits) instead of replication. Injected bugs
-    // affect only replication, so they get no such runs.
-    servicePercent: bug === undefined ? 33 : 0,
-    // Busy clients expose bugs in watches. They nearly double the cost of a run, so most runs do without them.
-    busyPercent: bug === undefined ? 25 : 0,
-    // The workloads of injected bugs aim at the usual timeouts.
-    timeoutsPercent: bug === undefined ? 40 : 0,
-  }
 }

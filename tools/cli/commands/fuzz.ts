@@ -7,7 +7,7 @@
  * - 1: a violation was found.
  * - 2: usage error or unwritable report.
  * - 3: the budget ended before `--cases` schedules, or the first one, had run. With `--node`, a signal counts too.
- * - 4: the search was interrupted, or a check was inconclusive.
+ * - 4: the search was interrupted, a worker has died, or a check was inconclusive.
  */
 import { Option } from 'commander'
 import { LEVELS } from '../../../simulation/fuzzing/levels.js'
@@ -24,12 +24,11 @@ interface Flags extends FuzzFlags, ReplayFlags {
 }
 
 /** The options that apply only to a search. A replayed schedule contains its own settings. */
-const SEARCH_OPTIONS = 'budget cases seed level servers observers clients faults shard junit bug coverage shrink'.split(
-  ' ',
-)
+const SEARCH_OPTIONS =
+  'budget cases seed level servers observers clients faults shard jobs junit bug coverage shrink'.split(' ')
 
 /** The options that apply only to this project's servers. */
-const SERVER_OPTIONS = ['observers', 'clients', 'bug', 'coverage']
+const SERVER_OPTIONS = ['observers', 'clients', 'bug', 'coverage', 'jobs']
 
 /** The options that whole servers do not have. Each implies `--level world`. */
 const WORLD_OPTIONS = ['clients', 'bug', 'node']
@@ -56,6 +55,11 @@ export const addFuzz: AddCommand = (program, finish) => {
         .argParser(shardOf)
         .default(shardOf('1/1'), '1/1'),
     )
+    .option(
+      '--jobs <number>',
+      'run this many schedules at once (default: one per core, within the memory limit)',
+      integerBetween(1, 256),
+    )
     .option('--junit <file>', 'write a JUnit report (- for standard output)')
     .option('--json', 'print the result as JSON, and all other text to standard error')
     .option('--html <file>', 'save a failure or a replay as a self-contained HTML page')
@@ -76,7 +80,7 @@ export const addFuzz: AddCommand = (program, finish) => {
         .conflicts('faults'),
     )
     .addOption(
-      new Option('--replay <schedule>', 'replay a token, or a file that contains a schedule').conflicts(SEARCH_OPTIONS),
+      new Option('--replay <schedule>', 'replay a token, or every schedule in a file').conflicts(SEARCH_OPTIONS),
     )
     .option('--summary', 'with --replay, print only the numbered events')
     .option('--mermaid', 'with --replay, print only the sequence diagram as Mermaid source')

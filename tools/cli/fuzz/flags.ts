@@ -13,6 +13,8 @@ export interface FuzzFlags extends FuzzOptions {
   readonly level?: Level
   /** The time limit for shrinking, in milliseconds. The default depends on the level. */
   readonly shrink?: number
+  /** The number of schedules that run at once. By default, it depends on the cores and the memory. */
+  readonly jobs?: number
   readonly junit?: string
   readonly json?: true
   readonly html?: string

@@ -9,13 +9,10 @@ import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
 import { plainOptions } from '../../../simulation/world/options.js'
 import type { Run, Schedule } from '../../../simulation/checks/schedule.js'
 import type { CampaignSummary, Checked, FuzzHost, Search } from '../../../simulation/fuzzing/fuzz.js'
-import {
-  DEFAULT_SERVERS,
-  makeServerCampaign,
-  search,
-  shrinkFailure,
-  shrinkHostFailure,
-} from '../../../simulation/fuzzing/fuzz.js'
+import { DEFAULT_SERVERS, search, shrinkFailure, shrinkHostFailure } from '../../../simulation/fuzzing/fuzz.js'
+import { makeCaseRunner } from '../../../simulation/fuzzing/case-runner.js'
+import { casesOf } from '../../../simulation/fuzzing/cases.js'
+import { makeServerSearch } from '../../../simulation/fuzzing/server-search.js'
 import { levelsOf } from '../../../simulation/fuzzing/levels.js'
 import { isCheckpoint, STAGE, STAGES } from '../../../simulation/schedules/stages.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
@@ -28,13 +25,14 @@ import { EXIT } from '../exit-code.js'
 import { makeProgressLine } from '../progress-line.js'
 import type { Failure } from './failure.js'
 import type { FuzzFlags } from './flags.js'
-import { reportUsageError } from '../output.js'
+import { reportError, reportUsageError } from '../output.js'
 import { publish, checkReportPaths } from './report.js'
 import { failureOf, hostFailureOf, nodeFailureOf } from './diagnose.js'
 import { nodeFaultsOf, withNodes } from './nodes.js'
 import { subjectOf } from '../../../simulation/fuzzing/subject.js'
 import { withStage } from './stage.js'
 import { showProgress } from './summary.js'
+import { startWorkers, WorkerDeath } from './workers.js'
 
 /** Runs a fuzzing campaign, writes its reports and returns the exit code. */
 export const fuzz = async (flags: FuzzFlags): Promise<number> => {
@@ -43,6 +41,9 @@ export const fuzz = async (flags: FuzzFlags): Promise<number> => {
   const { signal, release } = stopOnSignal()
   try {
     return await (flags.node === undefined ? fuzzServers(flags, signal) : fuzzNodes(flags.node, flags, signal))
+  } catch (error) {
+    if (error instanceof WorkerDeath) return reportError(error.message, EXIT.unknown)
+    throw error
   } finally {
     release()
   }
@@ -60,7 +61,11 @@ const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<numbe
   if (isLeft(levels)) return reportUsageError(levels.left)
   const { subject, bug } = target.right
   const execute = ({ options, commands }: Schedule): Run => makeExecutor(subject)(options, commands)
-  return searchAndReport(flags, signal, makeServerCampaign(target.right, flags, levels.right), async (failed, host) => {
+  const runner = makeCaseRunner(target.right, flags)
+  const cases = casesOf(flags.seed, flags.shard, levels.right)
+  const workers = startWorkers(flags, runner)
+  const campaign = makeServerSearch(runner, levels.right, { cases, limit: flags.cases ?? Infinity }, workers)
+  return searchAndReport(flags, signal, campaign, async (failed, host) => {
     if ('schedule' in failed) {
       const { simplest, shrinking } = await shrinkHostFailure(failed, flags.shrink ?? HOST_SHRINK_MS, host)
       return hostFailureOf(simplest, shrinking)
@@ -68,7 +73,7 @@ const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<numbe
     const { simplest, shrinking } = await shrinkFailure(execute, failed, { limitMs: flags.shrink ?? SHRINK_MS }, host)
     const { options, commands } = simplest
     return failureOf(target.right, { options: plainOptions(options), commands, ...(bug && { bug: bug.id }) }, shrinking)
-  })
+  }).finally(workers.stop)
 }
 
 const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): Promise<number> => {
