@@ -69,7 +69,7 @@ export const writePage = (file: string, failure: Failure | undefined, seed: numb
 }
 
 /** Returns the verdict in the words of the terminal. */
-const verdictOf = (failure: Failure): string => {
+export const verdictOf = (failure: Failure): string => {
   const { violation } = failure.account
   if (violation === undefined) return 'held'
   return violation.clause === 'UNKNOWN' ? 'unknown' : `violated: ${violatedIdOf(failure)}`

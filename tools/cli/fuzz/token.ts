@@ -35,6 +35,8 @@ export const TOKEN_HINT = 'Pass the full token that this version of zab fuzz pri
 
 const notAToken = (why: string): string => `invalid replay token: ${why}. ${TOKEN_HINT}`
 
+const DAMAGED = 'the data is damaged or truncated, or other text follows it'
+
 /** Returns the JSON text inside a token, or Left if the version prefix is wrong or the data is damaged. */
 const inflate = (text: string): Either<string, string> => {
   if (text === '') return left(`it is empty, and so lacks the prefix "${PREFIX}"`)
@@ -44,10 +46,13 @@ const inflate = (text: string): Either<string, string> => {
         ? `format ${text.slice(0, text.indexOf('.'))} is not supported (this release reads ${PREFIX.slice(0, -1)})`
         : `the prefix "${PREFIX}" is missing`,
     )
+  const data = text.slice(PREFIX.length)
+  // Node's decoder skips other characters, and a last one that completes no byte.
+  if (/[^\w-]/.test(data) || data.length % 4 === 1) return left(DAMAGED)
   try {
-    const bytes = Buffer.from(text.slice(PREFIX.length), 'base64url')
-    return right(inflateRawSync(bytes, { maxOutputLength: MAX_JSON_BYTES }).toString('utf8'))
+    const options = { maxOutputLength: MAX_JSON_BYTES, rejectGarbageAfterEnd: true }
+    return right(inflateRawSync(Buffer.from(data, 'base64url'), options).toString('utf8'))
   } catch {
-    return left('the data is damaged or truncated')
+    return left(DAMAGED)
   }
 }
