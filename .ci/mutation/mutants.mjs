@@ -39,13 +39,23 @@ const mutantOf = (file, source, { location, replacement }) => ({
 
 const silent = { debug: () => undefined, info: () => undefined, warn: console.warn, isDebugEnabled: () => false }
 
-/** Returns all mutants of a source file. */
-export const mutantsOfFile = async (file) => {
-  const content = readFileSync(file, 'utf8')
+/** Returns the code with the mutants in these ranges, or with all, and the mutants with the `id` that switches each on. */
+export const instrument = async (file, content, ranges = true) => {
   const options = { plugins: null, ignorers: [], excludedMutations: EXCLUDED_MUTATIONS }
-  const { mutants } = await new Instrumenter(silent).instrument([{ name: file, content, mutate: true }], options)
-  return mutants.filter(({ status }) => status !== 'Ignored').map((mutant) => mutantOf(file, content, mutant))
+  const { files, mutants } = await new Instrumenter(silent).instrument(
+    [{ name: file, content, mutate: ranges }],
+    options,
+  )
+  return {
+    code: files[0].content,
+    mutants: mutants
+      .filter(({ status }) => status !== 'Ignored')
+      .map((mutant) => ({ ...mutantOf(file, content, mutant), id: mutant.id })),
+  }
 }
+
+/** Returns all mutants of a source file. */
+export const mutantsOfFile = async (file) => (await instrument(file, readFileSync(file, 'utf8'))).mutants
 
 /** A mutant that hangs or crashes the tests counts as killed. */
 const isKilled = ({ status }) => ['Killed', 'Timeout', 'RuntimeError'].includes(status)
