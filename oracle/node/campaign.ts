@@ -1,4 +1,5 @@
 /** A fuzzing campaign for nodes. */
+import type { Schedule } from '../../simulation/checks/schedule.js'
 import type { Shard } from '../../simulation/fuzzing/campaign.js'
 import { seedOfCase } from '../../simulation/world/random.js'
 import { sample } from '../../simulation/schedules/combinators.js'
@@ -8,15 +9,18 @@ import type { Search } from '../../simulation/fuzzing/fuzz.js'
 import { Boundaries } from './boundaries.js'
 import type { NodeRun } from './run.js'
 import { runNodes } from './run.js'
-import { DEFINITIONS } from './properties.js'
+import { Extent } from './extent.js'
 import type { NodeEvent, Nodes } from './protocol.js'
 import { deliveredBy, quote } from './protocol.js'
-import { nodeSchedules } from '../../simulation/schedules/nodes.js'
+import type { NodeFeature } from '../../simulation/schedules/node-steps.js'
+import { aimedSchedules, nodeSchedules } from '../../simulation/schedules/nodes.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 
 /** One schedule in this many runs twice, starting with the first. So does each failing one. */
 const REPEAT_INTERVAL = 32
+/** In the last stage, one schedule in this many is a short episode. */
+const AIMED_INTERVAL = 3
 
 interface NodeCampaignOptions {
   readonly seed: number
@@ -27,8 +31,9 @@ interface NodeCampaignOptions {
 }
 
 /**
- * Creates a campaign whose drawn schedules depend only on the options. In the last stage, each of them may be followed
- * by one more run, which repeats an earlier schedule with a crash between two writes.
+ * Creates a campaign whose drawn schedules depend only on the options, and on what the program has declared in earlier
+ * runs. In the last stage, a long schedule may be followed by one more run, which repeats an earlier one with a crash
+ * between two writes.
  */
 export const makeNodeCampaign = (
   nodes: Nodes,
@@ -36,16 +41,26 @@ export const makeNodeCampaign = (
 ): Search<NodeRun> => {
   const progress = { cases: 0, steps: 0, commits: 0, simulatedMs: 0 }
   const probes = new Map<string, number>()
-  const notChecked = new Set<string>()
-  const schedules = nodeSchedules(servers, faults, stage)
+  const extent = new Extent()
+  const features = new Set<NodeFeature>()
+  const drawnCounts = { long: 0, aimed: 0 }
+  /** Each kind counts its own cases, so that it draws the same schedules with and without the other. */
+  const draw = (kind: keyof typeof drawnCounts): Schedule => {
+    const schedules =
+      kind === 'aimed'
+        ? aimedSchedules(servers, faults, [...features])
+        : nodeSchedules(servers, faults, stage, [...features])
+    return sample(schedules, seedOfCase(seed, drawnCounts[kind]++ * shard.count + shard.index - 1))
+  }
   const boundaries = stage === STAGE.everything && faults.includes('crashAtEffect') ? new Boundaries() : undefined
   const count = (run: NodeRun): void => {
-    const { steps, delivered, situations } = measure(run)
+    const { steps, delivered, declared, situations } = measure(run)
     progress.cases += 1
     progress.steps += steps
     progress.commits += delivered
     progress.simulatedMs += run.durationMs
-    for (const id of run.notChecked) notChecked.add(id)
+    extent.add(run)
+    for (const feature of declared) features.add(feature)
     for (const [name, isReached] of situations) probes.set(name, (probes.get(name) ?? 0) + Number(isReached))
   }
   /** Returns the run with a crash between two writes if it fails, and otherwise the drawn one. */
@@ -58,10 +73,10 @@ export const makeNodeCampaign = (
   return {
     next: async (isOver) => {
       const { cases } = progress
-      const schedule = sample(schedules, seedOfCase(seed, cases * shard.count + shard.index - 1))
-      const drawn = await runNodes(nodes, stage, schedule, isOver)
+      const isAimed = stage === STAGE.everything && servers > 2 && (cases + 1) % AIMED_INTERVAL === 0
+      const drawn = await runNodes(nodes, stage, draw(isAimed ? 'aimed' : 'long'), isOver)
       if (drawn === undefined) return undefined
-      const run = drawn.violation === undefined ? await aimCrash(drawn, isOver) : drawn
+      const run = drawn.violation === undefined && !isAimed ? await aimCrash(drawn, isOver) : drawn
       if (run === undefined) return undefined
       count(drawn)
       const isRepeated =
@@ -70,15 +85,14 @@ export const makeNodeCampaign = (
     },
     progress: () => ({ ...progress }),
     coverage: () => ({
-      checked: Object.keys(DEFINITIONS).filter((id) => !notChecked.has(id)),
-      notChecked: [...notChecked],
+      ...extent.summarize(),
       ...(boundaries && { boundaries: boundaries.counts() }),
       reached: { probes, clauses: new Map(), premises: new Map() },
     }),
   }
 }
 
-/** Counts the steps and delivered values of a run, and tells which situations it reached. */
+/** Counts the steps and delivered values of a run, and tells what it declared and which situations it reached. */
 const measure = ({ entries }: NodeRun) => {
   const steps = entries.filter((entry) => entry.kind === 'step')
   const actions = steps.flatMap((step) => step.actions)
@@ -89,7 +103,8 @@ const measure = ({ entries }: NodeRun) => {
     ['a crash that lost records', entries.some((entry) => entry.kind === 'crash' && entry.lost.length > 0)],
     ...(broadcasts.length === 0 ? [] : [['deliveries from several epochs', epochs.size > 1] as const]),
   ] as const
-  return { steps: steps.length, delivered: delivered.size, situations }
+  const declared = actions.filter((action) => action.type === 'declare').flatMap(({ features }) => features)
+  return { steps: steps.length, delivered: delivered.size, declared, situations }
 }
 
 /** Gives each `start` a new process, which is slow. No state then survives a crash, whatever the program does. */

@@ -7,17 +7,20 @@ import type { Random } from '../../simulation/world/random.js'
 import { makeRandom } from '../../simulation/world/random.js'
 import type { Violation } from '../../simulation/world/state.js'
 import type { Schedule } from '../../simulation/checks/schedule.js'
-import { FIXED_LEADER } from '../../simulation/schedules/nodes.js'
+import type { NodeFeature } from '../../simulation/schedules/node-steps.js'
+import { FIXED_LEADER, messageFaults } from '../../simulation/schedules/node-steps.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { plainLines } from '../../src/wire/plain-text.js'
+import { Claims } from './claims.js'
 import { Network } from './network.js'
 import type { Finding } from './properties.js'
 import { checksDurability, isEarlySign, showList } from './properties.js'
 import { Proposals } from './proposals.js'
 import type { NodeAction, NodeEvent, Nodes } from './protocol.js'
 import { deliveredBy, makeResponseReader, NODE_FAILED, quote, recordsIn, STOPPED } from './protocol.js'
+import { Readers } from './readers.js'
 import { Values } from './values.js'
 
 /** An entry in the record of a run. */
@@ -33,10 +36,17 @@ export type StepEntry = Extract<Entry, { readonly kind: 'step' }>
 type Actions = readonly NodeAction[]
 type Crash = Extract<Command, { readonly kind: 'crash' }>
 
+interface Process {
+  readonly features: Set<NodeFeature>
+  finishSync?: (() => void) | undefined
+  /** Present during a pause: the timers and the fsync that have become due. */
+  overdue?: (() => void)[] | undefined
+}
+
 interface Machine {
   readonly id: ServerId
   /** The running process, or undefined after a crash. Its timers and fsyncs end with it. */
-  process: { finishSync?: (() => void) | undefined } | undefined
+  process: Process | undefined
   /** A record can only contain the values that were `submitted` before it. */
   records: { readonly record: unknown; readonly submitted: number }[]
   /** The number of records that survive every crash. */
@@ -51,12 +61,16 @@ interface Machine {
 const MAX_STEPS = 200_000
 const MAX_CHARACTERS = 50_000_000
 const MAX_SYNC_MS = 5
+/** After a pause, the overdue timers take up to this long, so that they fire before or after the waiting messages. */
+const MAX_WAKING_MS = 10
 
 export class Ensemble {
   readonly clock = makeClock()
   readonly servers: readonly ServerId[]
   readonly entries: Entry[] = []
   readonly values: Values
+  readonly claims: Claims
+  readonly network: Network
   violation: Violation | undefined
   /** Whether the program may stall for a server that has never joined, and whether it has done so. */
   firstStart: 'MustProgress' | 'MayStall' | 'HasStalled' = 'MustProgress'
@@ -70,7 +84,8 @@ export class Ensemble {
   longestRecoveryMs = 0
 
   private readonly random: Random
-  private readonly network: Network
+  /** Present once clients read. */
+  private readers: Readers | undefined
   private readonly proposals = new Proposals()
   private readonly machines: ReadonlyMap<ServerId, Machine>
   private readonly readResponse: ReturnType<typeof makeResponseReader>
@@ -98,12 +113,13 @@ export class Ensemble {
     // The course teaches ZAB, so its earlier stages always check primary order.
     this.values = new Values(stage !== STAGE.everything)
     this.random = makeRandom(seed)
-    this.network = new Network(
-      this.clock,
-      this.random,
-      (server, event) => this.due.push([server, event]),
-      (from, to, message) => this.entries.push({ kind: 'drop', atMs: this.clock.nowMs(), from, to, message }),
-    )
+    this.claims = new Claims(this.values)
+    this.network = new Network(this.clock, this.random, {
+      emit: (server, event) => this.due.push([server, event]),
+      onDrop: (from, to, message) => this.entries.push({ kind: 'drop', atMs: this.clock.nowMs(), from, to, message }),
+      toleratedBy: (server) => messageFaults.filter((name) => this.hasDeclared(server, name)),
+      isPaused: (server) => this.isPaused(server),
+    })
     this.readResponse = makeResponseReader(voters)
     this.machines = new Map(
       this.servers.map((id) => [
@@ -127,7 +143,9 @@ export class Ensemble {
     if (this.hasEnded()) return
     if (command.kind === 'advance') return this.advance(command.ms)
     if (command.kind === 'next') return this.next(command.count)
-    if (command.kind === 'request') return this.submit()
+    if (command.kind === 'request') return command.action.op === 'getData' ? this.startReads() : this.submit()
+    if (command.kind === 'pause') return this.pause(command.server, command.ms)
+    if (command.kind === 'repair') return this.resume(command.server)
     if (command.kind === 'restart') return this.restart(command.server)
     const machine = 'server' in command ? this.machines.get(command.server) : undefined
     if (command.kind === 'crashAtWrite') {
@@ -143,8 +161,14 @@ export class Ensemble {
     else this.network.inject(command, this.servers)
   }
 
-  /** Gives all disks and links their normal speed, and cancels the crashes that have not happened yet. */
+  /** Must precede each command, including a wait for a milestone. */
+  beginCommand(): void {
+    this.readers?.beginCommand()
+  }
+
+  /** Gives all processes, disks and links their normal speed, and cancels the crashes that have not happened yet. */
   endSlowness(): void {
+    for (const id of this.servers) this.resume(id)
     if (this.hasEnded() || this.isHealthy(this.servers)) return
     this.note('all disks and links have their normal speed again')
     this.network.endSlowness()
@@ -164,7 +188,7 @@ export class Ensemble {
 
   /** Returns the running servers that reach each other, if they are a majority that no other server can disturb. */
   connectedMajority(): readonly ServerId[] {
-    const running = this.servers.filter((id) => this.machines.get(id)?.process !== undefined)
+    const running = this.servers.filter((id) => this.isAwake(id))
     const groups = running.map((one) => running.filter((other) => !this.network.isCut(one, other)))
     const isClosed = (group: readonly ServerId[]): boolean =>
       group.every((one) =>
@@ -184,6 +208,7 @@ export class Ensemble {
     const machines = servers.flatMap((id) => this.machines.get(id) ?? [])
     return (
       !this.network.isSlow() &&
+      !this.servers.some((id) => this.isPaused(id)) &&
       machines.every(({ diskFactor, pendingCrash }) => diskFactor === 1 && pendingCrash === undefined)
     )
   }
@@ -213,16 +238,71 @@ export class Ensemble {
   /** Submits a different value to each server, because the simulator does not know which servers lead. */
   async submit(isDone = (): boolean => false): Promise<void> {
     for (const id of this.servers)
-      if (this.machines.get(id)?.process !== undefined && !isDone())
-        await this.step(id, { type: 'submit', value: this.values.submit() })
+      if (this.isAwake(id) && !isDone()) await this.step(id, { type: 'submit', value: this.values.submit() })
+    await this.read(this.servers)
+  }
+
+  private startReads(): Promise<void> {
+    this.readers ??= new Readers(this.servers, this.values, this.claims, this.random)
+    return this.read(this.servers)
+  }
+
+  private async read(servers: readonly ServerId[]): Promise<void> {
+    for (const id of this.readers === undefined ? [] : servers)
+      if (this.isAwake(id) && this.hasDeclared(id, 'reads'))
+        await this.step(id, { type: 'read', id: this.claims.beginRead(id) })
   }
 
   // --- processes and disks
 
+  private hasDeclared(id: ServerId, feature: NodeFeature): boolean {
+    return this.machines.get(id)?.process?.features.has(feature) === true
+  }
+
+  private isPaused(id: ServerId): boolean {
+    return this.machines.get(id)?.process?.overdue !== undefined
+  }
+
+  private isAwake(id: ServerId): boolean {
+    return this.machines.get(id)?.process !== undefined && !this.isPaused(id)
+  }
+
+  private pause(id: ServerId, ms: number): void {
+    const process = this.machines.get(id)?.process
+    if (process === undefined || this.isPaused(id) || !this.hasDeclared(id, 'reads')) return
+    const overdue: (() => void)[] = []
+    process.overdue = overdue
+    this.note(`server ${id} pauses`)
+    this.clock.schedule(ms, () => {
+      if (this.machines.get(id)?.process?.overdue === overdue) this.resume(id)
+    })
+  }
+
+  /** Ends a pause. The first event is a read, because the process cannot know yet what it has missed. */
+  private resume(id: ServerId): void {
+    const process = this.machines.get(id)?.process
+    const overdue = process?.overdue
+    if (process === undefined || overdue === undefined || this.hasEnded()) return
+    process.overdue = undefined
+    this.note(`server ${id} continues`)
+    this.clock.schedule(0, () => {
+      if (this.isAwake(id) && this.hasDeclared(id, 'reads'))
+        this.due.push([id, { type: 'read', id: this.claims.beginRead(id) }])
+    })
+    const wakingMs = this.random.between(0, MAX_WAKING_MS)
+    for (const task of overdue) this.scheduleFor(process, wakingMs, task)
+    this.network.release()
+  }
+
+  /** Runs the task after this time, or else after the pause of the process. */
+  private scheduleFor(process: Process | undefined, afterMs: number, task: () => void): void {
+    this.clock.schedule(afterMs, () => (process?.overdue === undefined ? task() : process.overdue.push(task)))
+  }
+
   async start(id: ServerId): Promise<void> {
     const machine = this.machines.get(id)
     if (machine === undefined) return
-    machine.process = {}
+    machine.process = { features: new Set() }
     this.values.clear(id)
     const seed = this.random.below(2 ** 31)
     await this.step(id, {
@@ -302,7 +382,7 @@ export class Ensemble {
   private setDiskSpeed(machine: Machine, factor: number): void {
     machine.diskFactor = factor
     const finish = machine.process?.finishSync
-    if (finish !== undefined) this.clock.schedule(this.random.between(1, MAX_SYNC_MS) * factor, finish)
+    if (finish !== undefined) this.scheduleFor(machine.process, this.random.between(1, MAX_SYNC_MS) * factor, finish)
   }
 
   // --- steps
@@ -328,6 +408,7 @@ export class Ensemble {
     if (lost > 0) return this.reboot(machine, machine.records.length - lost)
     if (crash !== undefined && actions.length < all.length) this.crash(machine, crash)
     this.sync(machine)
+    await this.read(this.readers?.after(server, event, actions) ?? [])
   }
 
   /** Checks a step, and counts the milestones that it reaches. */
@@ -340,11 +421,13 @@ export class Ensemble {
     }
     const before = this.values.counts()
     const finding = this.values.check(server, actions) ?? this.checkDurability(server, actions)
+    // An early sign does not end the run, so the claims of its step count too.
+    const falseClaim = this.claims.check(server, actions)
     const after = this.values.counts()
     const reported = (['broadcast', 'epoch', 'delivery'] as const).filter((name) => after[name] > before[name])
     const guessed = this.values.hasBroadcasts() ? [] : this.proposals.observe(server, event, actions)
     for (const name of [...reported, ...guessed]) this.reached[name].push(server)
-    if (finding !== undefined) this.report(finding)
+    for (const each of [finding, falseClaim]) if (each !== undefined) this.report(each)
   }
 
   /** Returns the node's actions, or ends the run and returns undefined. */
@@ -379,7 +462,7 @@ export class Ensemble {
         const { after, timer } = action
         this.longestTimerMs = Math.max(this.longestTimerMs, after)
         // Timers fire up to a tenth late. Exact timers could keep servers in lockstep, which real clocks never do.
-        return this.clock.schedule(after + this.random.between(0, Math.ceil(after / 10)), () => {
+        return this.scheduleFor(process, after + this.random.between(0, Math.ceil(after / 10)), () => {
           if (machine.process === process) this.due.push([id, { type: 'timer', timer }])
         })
       }
@@ -389,6 +472,13 @@ export class Ensemble {
           clause: 'UNKNOWN',
           what: `server ${id}: ${plainLines(action.reason).replaceAll('\n', '\n  ')}`,
         })
+      case 'declare':
+        for (const feature of action.features) process?.features.add(feature)
+        return
+      case 'acknowledge':
+      case 'refuse':
+      case 'result':
+      case 'lead':
       case 'broadcast':
       case 'deliver':
       case 'restore':
@@ -408,12 +498,15 @@ export class Ensemble {
       [...this.machines.values()].filter(
         ({ records, durable }) => (records[durable - 1]?.submitted ?? 0) < this.values.numberOf(value),
       )
-    const value = actions.flatMap(deliveredBy).find((each) => 2 * lacking(each).length >= this.servers.length)
+    const delivered = actions.flatMap(deliveredBy)
+    const acknowledged = actions.filter((action) => action.type === 'acknowledge').map(({ value }) => value)
+    const value = [...delivered, ...acknowledged].find((each) => 2 * lacking(each).length >= this.servers.length)
     if (value === undefined) return undefined
+    const verb = delivered.includes(value) ? 'delivers' : 'acknowledges'
     const others = lacking(value).map(({ id }) => id)
     return {
       clause: 'DURABILITY',
-      what: `Server ${server} delivers ${value}, but servers ${showList(others)} do not have it on disk.`,
+      what: `Server ${server} ${verb} ${value}, but servers ${showList(others)} do not have it on disk.`,
     }
   }
 

@@ -1,11 +1,12 @@
 /** Describes the entries of a run in order, and notes what happens to the values that its violation names. */
 import type { Remark } from '../../simulation/reports/columns.js'
 import type { ServerId } from '../../src/core/configuration.js'
+import { pluralize } from '../../src/text/quantities.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 import type { Entry, StepEntry } from './ensemble.js'
 import { showList, valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'
-import { deliveredBy } from './protocol.js'
+import { deliveredBy, quote } from './protocol.js'
 
 /** A message that takes longer than this was held up by a fault. */
 const LATE_MS = 20
@@ -57,7 +58,7 @@ export class Narrator {
       case 'note':
         return entry.text
       case 'drop':
-        return `a broken connection drops ${this.show(entry.message)} from ${entry.from} to ${entry.to}`
+        return `the network drops ${this.show(entry.message)} from ${entry.from} to ${entry.to}`
       case 'crash': {
         const { server, kept, lost } = entry
         const loss = `LOSES the pending ${showRecords(kept, kept + lost.length)} ${this.showAll(lost)}`
@@ -104,6 +105,8 @@ export class Narrator {
         return `starts with the records [${this.showAll(event.records)}]`
       case 'submit':
         return `gets ${event.value} from a client`
+      case 'read':
+        return `gets read ${event.id} from a client`
       case 'reset':
         return `gets a reset of its connection to ${event.peer}`
       case 'timer':
@@ -150,12 +153,23 @@ export class Narrator {
       }
       case 'deliver':
         return [`${this.values.includes(action.value) ? 'DELIVERS' : 'delivers'} ${action.value}`]
+      case 'acknowledge':
+      case 'refuse': {
+        const text = `${action.type}s ${quote(action.value)}`
+        if (this.values.includes(action.value)) this.note(server, text)
+        return [text]
+      }
+      case 'result':
+        return [`returns ${pluralize(action.count, 'value')} for read ${action.id}`]
+      case 'lead':
+        return [`leads term ${action.term}`]
       case 'inconclusive':
         return ['gives up']
       case 'restore':
         return [`restores ${this.show(action.values)}`]
       case 'close':
         return [`closes its connection to ${action.peer}`]
+      case 'declare':
       case 'timer':
         return []
     }

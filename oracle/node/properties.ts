@@ -15,14 +15,24 @@ export const DEFINITIONS: Readonly<Record<string, string>> = {
   'PRIMARY-INTEGRITY':
     'before a primary broadcasts, it has delivered every value of an earlier epoch that any server will deliver',
   'UNIQUE-PRIMARY': 'only one server broadcasts in each epoch',
-  DURABILITY: 'a value is on the disks of a majority before any server delivers it, so that it outlives the leader',
+  DURABILITY:
+    'a value is on the disks of a majority before it is delivered or acknowledged, so that it outlives the leader',
   LIVENESS: 'a connected majority delivers new values, even if the other servers stay down or isolated',
+  'UNIQUE-LEADER': 'only one server leads each term',
+  'CLIENT-ACK': 'the servers deliver every acknowledged value',
+  'CLIENT-REFUSAL': 'no server delivers a refused value',
+  'CLIENT-READ': 'a read includes only delivered values, and every value that was acknowledged or read before it began',
 }
 
 /** What to do if a correct program can violate the property. */
 export const ADVICE: Readonly<Record<string, string>> = {
   'PRIMARY-INTEGRITY': 'Raft does not promise this. To check a Raft as it is, report no broadcast (docs/node.md)',
+  'CLIENT-REFUSAL': 'After a timeout or a lost leadership, the outcome is unknown. Report nothing then (docs/node.md)',
+  'CLIENT-READ': 'Count only delivered values, and answer only with a read that the library calls linearizable',
 }
+
+/** The properties that only the optional reports can show. Each counts as checked once a run has checked such a report. */
+export const CLAIMS: readonly string[] = ['UNIQUE-LEADER', 'CLIENT-ACK', 'CLIENT-REFUSAL', 'CLIENT-READ']
 
 /** The properties that only `broadcast` actions can show. */
 const PRIMARY_ORDER = ['LOCAL-PRIMARY-ORDER', 'GLOBAL-PRIMARY-ORDER', 'PRIMARY-INTEGRITY', 'UNIQUE-PRIMARY']
@@ -37,12 +47,13 @@ export const uncheckedProperties = (stage: Stage, hasPrimaryOrder: boolean): rea
 ]
 
 /** Returns one sentence per reason why these properties were not checked. */
-export const explainUnchecked = (ids: readonly string[]): readonly string[] => [
-  ...(PRIMARY_ORDER.some((id) => ids.includes(id))
-    ? [`${showList(PRIMARY_ORDER)}, because the program has delivered values without reporting any broadcast`]
-    : []),
-  ...(ids.includes('DURABILITY') ? ['DURABILITY, because this stage does not require it'] : []),
-]
+export const explainUnchecked = (ids: readonly string[]): readonly string[] => {
+  const unreported = ids.filter((id) => id !== 'DURABILITY')
+  return [
+    ...(unreported.length === 0 ? [] : [`${showList(unreported)}, for lack of the program's reports (docs/node.md)`]),
+    ...(ids.includes('DURABILITY') ? ['DURABILITY, because this stage does not require it'] : []),
+  ]
+}
 
 /** These violations usually lead to a disagreement, which is easier to understand. A run then waits for progress, to see it. */
 export const isEarlySign = ({ clause }: Finding): boolean =>

@@ -3,8 +3,10 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { filterOrElse, mapLeft } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as t from 'io-ts'
+import type { NodeFeature } from '../../simulation/schedules/node-steps.js'
+import { nodeFeatures } from '../../simulation/schedules/node-steps.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import { arrayOf, readJson, taggedUnion, wholeNumber } from '../../src/wire/json.js'
+import { arrayOf, oneOf, readJson, taggedUnion, wholeNumber } from '../../src/wire/json.js'
 import { plainLines } from '../../src/wire/plain-text.js'
 
 /** The input of a node. Its line also has the simulated time in `now`. */
@@ -17,6 +19,7 @@ export type NodeEvent =
       readonly records: readonly unknown[]
     }
   | { readonly type: 'submit'; readonly value: string }
+  | { readonly type: 'read'; readonly id: number }
   | { readonly type: 'receive'; readonly from: ServerId; readonly message: unknown }
   | { readonly type: 'reset'; readonly peer: ServerId }
   | { readonly type: 'durable'; readonly count: number }
@@ -30,6 +33,11 @@ export type NodeAction =
   | { readonly type: 'broadcast'; readonly value: string; readonly epoch: number }
   | { readonly type: 'deliver'; readonly value: string }
   | { readonly type: 'restore'; readonly values: readonly string[] }
+  | { readonly type: 'declare'; readonly features: readonly NodeFeature[] }
+  | { readonly type: 'acknowledge'; readonly value: string }
+  | { readonly type: 'refuse'; readonly value: string }
+  | { readonly type: 'result'; readonly id: number; readonly count: number }
+  | { readonly type: 'lead'; readonly term: number }
   | { readonly type: 'inconclusive'; readonly reason: string }
 
 /** Returns the values that an action adds to the application's state. */
@@ -71,15 +79,21 @@ export const quote = (text: string): string =>
 /** Returns a function that parses a response in an ensemble of `size` servers. */
 export const makeResponseReader = (size: number): ((line: string) => Either<string, readonly NodeAction[]>) => {
   const server = wholeNumber(1, size)
+  const natural = wholeNumber(0, MAX_EPOCH)
   const opaque = t.refinement(t.unknown, (value): boolean => value !== undefined, 'a JSON value')
   const action = taggedUnion<NodeAction, 'type'>('an action', 'type', {
     send: { to: server, message: opaque },
     close: { peer: server },
     write: { record: opaque },
     timer: { after: wholeNumber(0, MAX_TIMER_MS), timer: opaque },
-    broadcast: { value: t.string, epoch: wholeNumber(0, MAX_EPOCH) },
+    broadcast: { value: t.string, epoch: natural },
     deliver: { value: t.string },
     restore: { values: arrayOf(t.string, 'a list of values') },
+    declare: { features: arrayOf(oneOf(...nodeFeatures), 'a list of features') },
+    acknowledge: { value: t.string },
+    refuse: { value: t.string },
+    result: { id: natural, count: natural },
+    lead: { term: natural },
     inconclusive: { reason: t.string },
   })
   const actions = arrayOf(action, 'a list of actions')

@@ -67,7 +67,9 @@ const arrowOf = (entry: Entry): readonly JournalItem[] => {
 }
 
 const showNodeCommand = (command: Command): string => {
-  if (command.kind === 'request') return 'submit a value to each server'
+  if (command.kind === 'request')
+    return command.action.op === 'getData' ? 'let clients read from now on' : 'submit a value to each server'
+  if (command.kind === 'repair') return `end any pause of server ${command.server}`
   if (command.kind === 'crash') return showCrash(command)
   if (command.kind !== 'next' || command.of === undefined) return showCommand(command)
   const actor = command.server === undefined ? 'a server' : `server ${command.server}`

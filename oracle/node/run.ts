@@ -1,5 +1,6 @@
 /** Runs a schedule on an ensemble of nodes. */
 import type { Schedule } from '../../simulation/checks/schedule.js'
+import type { MessageFault } from '../../simulation/schedules/node-steps.js'
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { Command } from '../../simulation/world/command.js'
@@ -18,8 +19,12 @@ export interface NodeRun extends Schedule {
   /** The index of the first entry of each command, and then of the final recovery. The first includes the start. */
   readonly commandStarts: readonly number[]
   readonly durationMs: number
-  /** The ids of the properties that this run could not check. */
+  /** The ids of the properties of deliveries that this run could not check. */
   readonly notChecked: readonly string[]
+  /** The ids of the other properties for which this run has checked a report. */
+  readonly checkedClaims: readonly string[]
+  /** The faults that have met a single message. */
+  readonly messageFaults: readonly MessageFault[]
 }
 
 /**
@@ -76,6 +81,7 @@ const runCommands = async (ensemble: Ensemble, stage: Stage, schedule: Schedule)
   for (const command of schedule.commands.slice(commands.length)) {
     if (ensemble.hasEnded() || ensemble.earlySign !== undefined) break
     commands.push(command)
+    ensemble.beginCommand()
     await (command.kind === 'next' && command.of
       ? awaitMilestone(ensemble, command.of, command.count, command.server)
       : ensemble.run(command))
@@ -87,11 +93,25 @@ const runCommands = async (ensemble: Ensemble, stage: Stage, schedule: Schedule)
   // In these stages, the course has no rule yet for a leader that returns.
   if (stage !== STAGE.election && stage !== STAGE.newEpoch) await ensemble.repair()
   await awaitMilestone(ensemble, 'commit')
-  const { violation, entries, earlySign, isAbandoned, clock } = ensemble
+  await checkNothingLost(ensemble)
+  const { violation, entries, earlySign, isAbandoned, clock, claims, network } = ensemble
   const notChecked = uncheckedProperties(stage, ensemble.values.hasPrimaryOrder())
-  const run = { options, commands, violation, entries, commandStarts, durationMs: clock.nowMs(), notChecked }
+  const extent = { notChecked, checkedClaims: [...claims.checked], messageFaults: [...network.injected] }
+  const run = { options, commands, violation, entries, commandStarts, durationMs: clock.nowMs(), ...extent }
   if (earlySign !== undefined && violation?.clause !== 'AGREEMENT') return { ...run, ...earlySign }
   return isAbandoned ? undefined : run
+}
+
+/**
+ * A program may acknowledge a value before it delivers it, and even before it has decided the earlier positions. So a
+ * value is lost only if it is still missing after two more commits.
+ */
+const checkNothingLost = async (ensemble: Ensemble): Promise<void> => {
+  const lost = ensemble.claims.findLost()
+  if (lost === undefined) return
+  await awaitMilestone(ensemble, 'commit')
+  await awaitMilestone(ensemble, 'commit')
+  if (!ensemble.hasEnded() && ensemble.claims.findLost()?.what === lost.what) ensemble.report(lost)
 }
 
 /** Returns an error message if the program fails at its first event. That is an error of setup, and no violation. */

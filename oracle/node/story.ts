@@ -17,7 +17,8 @@ type Entries = readonly Entry[]
  * @param headline the first line of the violation
  */
 export const storyOf = (entries: Entries, headline: string): ReadonlySet<Entry> => {
-  const steps = entries.filter((entry) => entry.kind === 'step').filter((step) => !isIdle(step))
+  const allSteps = entries.filter((entry) => entry.kind === 'step')
+  const steps = allSteps.filter((step) => !isIdle(step))
   const values = [...new Set(valuesIn(headline))]
   const servers = serversIn(headline)
   const crashes = entries.filter((entry) => entry.kind === 'crash').toReversed()
@@ -31,10 +32,12 @@ export const storyOf = (entries: Entries, headline: string): ReadonlySet<Entry> 
   ]
   const last = entries.slice(-1)
   const ofServers = steps.filter(({ server }) => servers.includes(server))
+  const claims = last.flatMap((entry) => (entry.kind === 'step' ? claimsBefore(entry, allSteps) : []))
   const ranking =
     values.length === 0
       ? [
           last,
+          claims.flatMap((claim) => [claim, ...causesOf(claim, entries, MAX_PER_KIND + 1)]),
           crashes.slice(0, 2).flatMap(withRestart),
           faults.slice(0, MAX_PER_KIND),
           lastPerServer(ofServers.filter(delivers)),
@@ -44,6 +47,7 @@ export const storyOf = (entries: Entries, headline: string): ReadonlySet<Entry> 
       : [
           last,
           values.flatMap((value) => turningPointsOf(value, steps)),
+          claims,
           crashes.filter(({ lost }) => values.some((value) => mentions(lost, value))).flatMap(withRestart),
           last.flatMap((entry) => causesOf(entry, entries)),
           values.flatMap((value) => copiesOf(value, steps)),
@@ -90,10 +94,24 @@ const beforeLatestOrigin = (values: readonly string[], steps: readonly StepEntry
 const firstDeliveryOf = (value: string, steps: readonly StepEntry[]): Entries =>
   steps.filter(({ actions }) => actions.flatMap(deliveredBy).includes(value)).slice(0, 1)
 
-/** Returns the value's origin, its broadcasts and its first delivery. */
+/** Returns the steps that lead the same term as this one, or that begin a read which it answers. */
+const claimsBefore = ({ actions }: StepEntry, steps: readonly StepEntry[]): Entries =>
+  actions.flatMap((claim) => {
+    if (claim.type === 'result') return steps.filter(({ event }) => event.type === 'read' && event.id === claim.id)
+    if (claim.type !== 'lead') return []
+    return lastPerServer(
+      steps
+        .filter((step) => step.actions.some((each) => each.type === 'lead' && each.term === claim.term))
+        .toReversed(),
+    )
+  })
+
+/** Returns the value's origin, its broadcasts, its outcome for the client and its first delivery. */
 const turningPointsOf = (value: string, steps: readonly StepEntry[]): Entries => [
   ...steps.slice(originOf(value, steps)).slice(0, 1),
-  ...steps.filter(({ actions }) => actions.some((action) => action.type === 'broadcast' && action.value === value)),
+  ...steps.filter(({ actions }) =>
+    actions.some((action) => action.type !== 'deliver' && 'value' in action && action.value === value),
+  ),
   ...firstDeliveryOf(value, steps),
 ]
 

@@ -33,14 +33,16 @@ export const traceOf = (entries: readonly Entry[], values: readonly string[]): R
 export const isIdle = (entry: Entry): boolean => {
   if (entry.kind !== 'step' || entry.actions.some(({ type }) => type !== 'timer')) return false
   const { event, server } = entry
-  return event.type === 'receive' ? event.from === server : event.type === 'submit' || event.type === 'timer'
+  return event.type === 'receive' ? event.from === server : ['submit', 'read', 'timer'].includes(event.type)
 }
 
 /** A turning point changes a connection, a disk or the application, and does not only concern other values. */
 const isTurningPoint = (entry: Entry, values: readonly string[]): boolean =>
   entry.kind === 'step' &&
   [entry.event, ...entry.actions]
-    .filter(({ type }) => ['reset', 'close', 'write', 'broadcast', 'deliver', 'restore'].includes(type))
+    .filter(({ type }) =>
+      ['reset', 'close', 'write', 'broadcast', 'deliver', 'restore', 'acknowledge', 'refuse', 'lead'].includes(type),
+    )
     .map((change) => valuesIn(JSON.stringify(change)))
     .some((named) => named.length === 0 || named.some((value) => values.includes(value)))
 

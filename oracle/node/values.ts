@@ -28,6 +28,7 @@ export class Values {
   /** The first delivery at each position, and the first broadcast of each epoch. */
   private readonly agreed: Witness[] = []
   private readonly primaries = new Map<number, Witness>()
+  private readonly positions = new Map<string, number>()
   private readonly checker = createDeliveryChecker((zxid) => this.names.get(Zxids.show(zxid)) ?? '')
   private events = 0
 
@@ -53,6 +54,21 @@ export class Values {
 
   numberOf(value: string): number {
     return this.submitted.get(value) ?? 0
+  }
+
+  /** Returns the position from 1 at which a server has first delivered the value, if any has. */
+  positionOf(value: string): number | undefined {
+    return this.positions.get(value)
+  }
+
+  /** Returns the value that has been delivered at this position. */
+  at(position: number): string | undefined {
+    return this.agreed[position - 1]?.value
+  }
+
+  /** Returns the number of values in a server's state. */
+  lengthOf(server: ServerId): number {
+    return this.states.get(server)?.length ?? 0
   }
 
   /** Counts the values that have been submitted, broadcast, and delivered by some server, and their epochs. */
@@ -121,6 +137,7 @@ export class Values {
     const position = state.push(value)
     const first = this.agreed[position - 1] ?? { server, value }
     this.agreed[position - 1] = first
+    if (!this.positions.has(value)) this.positions.set(value, position)
     if (!this.hasBroadcasts())
       return this.checkAlone({ server, value }, position) ?? disagreement({ server, value }, position, first)
     const zxid = this.zxids.get(value) ?? UNKNOWN_ZXID

@@ -61,10 +61,12 @@ export interface CampaignSummary {
   readonly checkedRuns?: CheckedRuns
   /** The number of times that the checks of whole servers have used each excuse. Absent without that level. */
   readonly excuses?: Readonly<Record<string, number>>
-  /** The ids of the properties that every run of nodes has checked. Present only for nodes. */
+  /** The ids of the properties that the runs of nodes have checked. Present only for nodes. */
   readonly checked?: readonly string[]
-  /** The ids of the other properties. Present only for nodes. */
+  /** The ids of the properties of deliveries that some run could not check. Present only for nodes. */
   readonly notChecked?: readonly string[]
+  /** All properties that are not in `checked`, and the kinds of fault that no run had. Present only for nodes. */
+  readonly leftOut?: { readonly checks: readonly string[]; readonly faults: readonly string[] }
   /** Present if the search aims crashes between the writes of nodes. */
   readonly boundaries?: BoundaryCounts
   readonly reached: CampaignCoverage

@@ -3,14 +3,20 @@
  * They aim their faults with what the simulator can see instead: writes, fsyncs, broadcasts and deliveries.
  */
 import * as fc from 'fast-check'
-import { between, objects, weighted } from './combinators.js'
+import { between, objects } from './combinators.js'
 import { fault } from './commands.js'
 import type { Steps } from './episodes.js'
-import { crash, either, heal, isolate, maybe, repeat, request, reset, restart } from './episodes.js'
+import { crash, either, heal, isolate, maybe, repeat, reset, restart } from './episodes.js'
 import { sequence, slowDisk, using, wait, waitOneOf } from './episodes.js'
+import { nodeEpisode } from './node-episodes.js'
+import type { Groups, NodeFeature } from './node-steps.js'
+import { anyCrash, breakConnection, briefly, commit, connectAllBut, crashWithinStep } from './node-steps.js'
+import { diskStepsOf, disorder, dropMessages, events, FIXED_LEADER, groupsOf, hold, load } from './node-steps.js'
+import { oneOf, powerCut, propose, rarely, reboot, repair, resumeDisk, roundTrip } from './node-steps.js'
+import { stallDisk, startReads, submit, syncOnce, unevenly, until } from './node-steps.js'
 import type { Stage } from './stages.js'
 import { isCheckpoint, STAGE } from './stages.js'
-import type { Command, Milestone } from '../world/command.js'
+import type { Command } from '../world/command.js'
 import type { FaultName } from '../world/faults.js'
 import { faultOf, isAllowed } from '../world/faults.js'
 import type { Schedule } from '../checks/schedule.js'
@@ -19,22 +25,23 @@ import type { ServerId } from '../../src/core/configuration.js'
 /** The faults that ZAB itself must survive. The others concern ZooKeeper's ports, files, clocks and clients. */
 export const nodeFaults: readonly FaultName[] = [
   ...(['cut', 'isolation', 'asymmetry', 'partition', 'reset', 'partialReset', 'halfOpen', 'slowLink'] as const),
-  ...(['crash', 'crashAtEffect', 'crashAtSync', 'slowDisk'] as const),
+  ...(['crash', 'crashAtEffect', 'crashAtSync', 'slowDisk', 'pause'] as const),
 ]
-
-/** The server that leads in the stages before `election`. */
-export const FIXED_LEADER: ServerId = 1
 
 /** Returns whether an ensemble of nodes can execute the command. */
 export const isNodeCommand = (command: Command): boolean =>
   faultOf(command) === undefined
-    ? ['advance', 'next', 'request', 'restart', 'heal'].includes(command.kind)
+    ? ['advance', 'next', 'request', 'restart', 'heal', 'repair'].includes(command.kind)
     : isAllowed(nodeFaults)(command)
 
-/** Generates the schedules of a stage, with the enabled faults. */
-export const nodeSchedules = (voters: number, faults: readonly FaultName[], stage: Stage): fc.Arbitrary<Schedule> => {
-  const servers = Array.from({ length: voters }, (_, index) => index + 1)
-  const commands = using(groupsOf(servers, stage), (groups) => {
+/** Generates the schedules of a stage, with the enabled faults. Some of them use the features that the program has declared. */
+export const nodeSchedules = (
+  voters: number,
+  faults: readonly FaultName[],
+  stage: Stage,
+  features: readonly NodeFeature[] = [],
+): fc.Arbitrary<Schedule> => {
+  const commands = using(groupsOf(voters, stage), (groups) => {
     if (isCheckpoint(stage)) return checkpoint(groups, stage)
     if (stage === STAGE.broadcast || stage === STAGE.catchUp) return fixedLeader(groups)
     if (!faults.includes('crash') && !faults.includes('isolation')) return randomFaults(groups, faults)
@@ -50,89 +57,36 @@ export const nodeSchedules = (voters: number, faults: readonly FaultName[], stag
     )
   })
   const enabled = stage === STAGE.broadcast ? faults.filter((name) => /^(?:slow|isolation)/.test(name)) : faults
+  return schedulesOf(voters, enabled, features, commands)
+}
+
+/** Generates short schedules that each aim at one situation, such as a split vote or a deposed leader. */
+export const aimedSchedules = (
+  voters: number,
+  faults: readonly FaultName[],
+  features: readonly NodeFeature[],
+): fc.Arbitrary<Schedule> => {
+  const commands = using(groupsOf(voters, STAGE.everything), (groups) => nodeEpisode(groups, features))
+  return schedulesOf(voters, faults, features, commands)
+}
+
+/** Reads and disorder change the timing at which the commands aim, so many schedules do without them. */
+const schedulesOf = (
+  voters: number,
+  faults: readonly FaultName[],
+  features: readonly NodeFeature[],
+  commands: fc.Arbitrary<readonly Command[]>,
+): fc.Arbitrary<Schedule> => {
   const options = objects({ voters, observers: 0, clients: 1 }, { seed: fc.nat(0xffff_ffff) })
-  return objects({}, { options, commands: commands.map((all) => all.filter(isAllowed(enabled))) })
+  const opening = sequence([
+    features.includes('reads') ? maybe(startReads) : [],
+    features.some((name) => name !== 'reads') ? rarely(disorder(3, 10, 30)) : [],
+  ])
+  return objects({}, { options, commands, opening }).map((drawn) => ({
+    options: drawn.options,
+    commands: [...drawn.opening, ...drawn.commands].filter(isAllowed(faults)),
+  }))
 }
-
-/** Two minorities, and the servers that make a majority with either. Safety rests on what these pivots remember. */
-interface Groups {
-  readonly servers: readonly ServerId[]
-  readonly left: readonly ServerId[]
-  readonly right: readonly ServerId[]
-  readonly pivots: readonly ServerId[]
-}
-
-/** The pivot is often the first or the last server, which loses the ties of many elections. */
-const groupsOf = (servers: readonly ServerId[], stage: Stage): fc.Arbitrary<Groups> => {
-  const size = (servers.length - 1) >> 1
-  const shuffled = fc.shuffledSubarray([...servers], { minLength: servers.length })
-  const pivot =
-    stage < STAGE.election ? fc.constant(FIXED_LEADER) : fc.constantFrom(1, 1, 1, 1, servers.length, ...servers)
-  return fc.tuple(shuffled, pivot).map(([order, first]) => {
-    const others = order.filter((each) => each !== first)
-    const [left, right] = [others.slice(0, size), others.slice(size, 2 * size)]
-    return { servers, left, right, pivots: [first, ...others.slice(2 * size)] }
-  })
-}
-
-// --- steps
-
-const oneOf = (...choices: readonly (readonly [weight: number, steps: Steps])[]): Steps =>
-  weighted(...choices.map(([weight, steps]) => [weight, sequence(steps)] as const))
-
-/** Includes the steps a quarter of the time. */
-const rarely = (...steps: readonly Steps[]): Steps => oneOf([3, []], [1, steps])
-
-/** Nodes ignore the content of a request. This one is the simplest, so shrinking leaves it alone. */
-const submit = request(0, { op: 'create', path: '/a', value: 0 })
-const briefly = wait(1, 15)
-/** The time for a request, an fsync and the response. */
-const roundTrip = wait(20)
-const load = repeat(between(1, 3), submit, maybe(briefly))
-const propose = [load, roundTrip]
-
-/** Counting events instead of time stops in each phase of a protocol, however short the phase is. */
-const events = (max: number): Steps => objects({ kind: 'next' }, { count: between(1, max) })
-const until = (of: Milestone, max = 1, min = 1): Steps => objects({ kind: 'next', of }, { count: between(min, max) })
-const commit = until('commit')
-/** Counts only the disk steps of the group's first server. */
-const diskStepsOf = ([server = 1]: readonly ServerId[], min: number, max = min): Steps =>
-  objects({ kind: 'next', of: 'diskStep', server }, { count: between(min, max) })
-
-const stallDisk = (server: ServerId): Steps => slowDisk(server, 1000)
-const resumeDisk = (server: ServerId): Steps => slowDisk(server, 1)
-/** Completes only the fsync in progress, so that its callbacks see later state that is not durable. */
-const syncOnce = (server: ServerId): Steps => [resumeDisk(server), stallDisk(server)]
-/** Delays the messages until `heal`. */
-const hold = (senders: readonly ServerId[], receivers: readonly ServerId[]): Steps =>
-  senders.flatMap((from) => receivers.map((to): Command => ({ kind: 'cut', from, to })))
-const connectAllBut = (absent: readonly ServerId[]): Steps => [heal, absent.map(isolate)]
-
-const anyCrash = (server: ServerId): Steps => either(crash(server), crash(server, 'all'), crash(server, 'none'))
-/** Loses all unsynced writes, and ends any slowness of the disk. */
-const powerCut = (server: ServerId): Steps => [crash(server, 'all'), resumeDisk(server)]
-const crashWithinStep = (server: ServerId): Steps => objects({ kind: 'crash', server }, { effect: between(0, 2) })
-const breakConnection = (first: ServerId, second: ServerId): Steps =>
-  either(reset(first, second), { kind: 'reset', first, second, partial: true }, { kind: 'halfOpen', first, second })
-const reboot = (server: ServerId): Steps => [anyCrash(server), restart(server)]
-const repair = ({ servers }: Groups): Steps => [heal, servers.map(restart)]
-
-/** Breaks the connections, so that the messages in flight are lost, and keeps the servers apart for a moment. */
-const dropMessages = ({ servers }: Groups): Steps => [
-  servers.flatMap((one) => servers.filter((other) => other > one).map((other) => reset(one, other))),
-  servers.map(isolate),
-  wait(10),
-]
-
-/** Makes one disk or link of these servers much slower than the others. A link stays slow until `heal`. */
-const unevenly = (servers: readonly ServerId[], steps: Steps): Steps =>
-  using(
-    fc.tuple(fc.constantFrom(...servers), fc.constantFrom(...servers), fc.constantFrom(10, 30, 100, 1000)),
-    ([from, to, factor]) =>
-      from === to ? [slowDisk(from, factor), steps, resumeDisk(from)] : [{ kind: 'slowLink', from, to, factor }, steps],
-  )
-
-// --- schedules
 
 /** How the turn of a majority ends. */
 const endingsFor = (groups: Groups) => {
@@ -327,8 +281,9 @@ const randomStalls = ({ servers }: Groups): Steps => {
 /** Any fault strikes during a broadcast or a recovery of all servers. */
 const randomFaults = (groups: Groups, faults: readonly FaultName[]): Steps => {
   const { servers } = groups
-  const mix = faults.map((name) => [name, 1] as const)
-  const anyFault = faults.length === 0 ? [] : fault({ servers: servers.length, clients: 1 }, mix)
+  // Only a program that serves reads expects a pause.
+  const mix = faults.filter((name) => name !== 'pause').map((name) => [name, 1] as const)
+  const anyFault = mix.length === 0 ? [] : fault({ servers: servers.length, clients: 1 }, mix)
   const anyServer = fc.constantFrom(...servers)
   const partOfRecovery = either(events(15 * servers.length), until('diskStep', 5 * servers.length))
   const loadAndDisconnect = using(fc.tuple(anyServer, anyServer), ([one, other]) => [

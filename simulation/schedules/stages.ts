@@ -27,7 +27,7 @@ export const STAGES: Readonly<Record<Stage, { readonly title: string; readonly s
   '4c': { title: 'A leader that is behind', schedules: 30 },
   '4d': { title: 'Histories that conflict', schedules: 30 },
   '4e': { title: 'An isolated leader', schedules: 100 },
-  '5': { title: 'Everything at once', schedules: 1000 },
+  '5': { title: 'Everything at once', schedules: 1500 },
 }
 
 /** Returns whether the stage is a part of stage 4. */

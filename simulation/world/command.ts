@@ -145,6 +145,8 @@ export type Command =
    * that record and all later ones, and restarts at once. As the first command, it also counts the first start's records.
    */
   | { readonly kind: 'crashAtWrite'; readonly server: ServerId; readonly write: number }
+  /** Only nodes have this fault. From now on, this share of the messages is late, duplicated or lost, if they allow it. */
+  | { readonly kind: 'disorder'; readonly percent: number }
   | ServerFault
 
 /** A fault in a server's process, links, disk or clock, or its repair. */
@@ -375,6 +377,8 @@ export const showCommand = (command: Command): string => {
     }
     case 'crashAtWrite':
       return `crash and restart server ${command.server} when it has written ${pluralize(command.write, 'more record')}, losing the last`
+    case 'disorder':
+      return `disturb ${command.percent} % of the messages from now on`
     case 'setTimeouts':
       return `give server ${command.server} the timeouts ${showTimeouts(command.timeouts)}`
     case 'restart':

@@ -83,6 +83,8 @@ export const faultOf = (command: Command): FaultName | undefined => {
       return crashOf(command)
     case 'crashAtWrite':
       return 'crashAtEffect'
+    case 'disorder':
+      return 'slowLink'
     case 'replaceDisk':
       return command.lost === undefined ? 'emptyDisk' : 'olderDisk'
     case 'failDisk':

@@ -29,7 +29,8 @@ export const perform = (world: WorldState, command: Command): void => {
       for (let left = command.count; left > 0 && runNext(world); left -= 1);
       return
     case 'crashAtWrite':
-      // Only nodes have this fault.
+    case 'disorder':
+      // Only nodes have these faults.
       return
     case 'arrive':
       Networks.deliverNow(network, command.from, command.to, command.port)

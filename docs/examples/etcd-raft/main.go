@@ -50,23 +50,27 @@ type entry struct {
 	Value       string `json:",omitempty"`
 }
 
-// A message has the fields of raftpb.Message that elections and log replication need.
+// A message has the fields of raftpb.Message that elections, log replication and reads need.
 type message struct {
 	Type                                     string
 	Term, LogTerm, Index, Commit, RejectHint uint64  `json:",omitempty"`
 	Reject                                   bool    `json:",omitempty"`
 	Entries                                  []entry `json:",omitempty"`
+	Context                                  string  `json:",omitempty"`
 }
 
 func encodeMessage(m raftpb.Message) message {
-	return message{m.Type.String(), m.Term, m.LogTerm, m.Index, m.Commit, m.RejectHint, m.Reject, encodeEntries(m.Entries)}
+	return message{
+		m.Type.String(), m.Term, m.LogTerm, m.Index, m.Commit, m.RejectHint, m.Reject,
+		encodeEntries(m.Entries), string(m.Context),
+	}
 }
 
 func decodeMessage(m message, from, to uint64) raftpb.Message {
 	return raftpb.Message{
 		Type: raftpb.MessageType(raftpb.MessageType_value[m.Type]), From: from, To: to,
 		Term: m.Term, LogTerm: m.LogTerm, Index: m.Index, Commit: m.Commit,
-		RejectHint: m.RejectHint, Reject: m.Reject, Entries: decodeEntries(m.Entries),
+		RejectHint: m.RejectHint, Reject: m.Reject, Entries: decodeEntries(m.Entries), Context: []byte(m.Context),
 	}
 }
 

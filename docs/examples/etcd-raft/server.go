@@ -1,7 +1,9 @@
 package main
 
 import (
+	"encoding/json"
 	"math/rand"
+	"strconv"
 
 	"go.etcd.io/etcd/raft"
 	"go.etcd.io/etcd/raft/raftpb"
@@ -16,16 +18,20 @@ const (
 type server struct {
 	node        *raft.RawNode
 	storage     *raft.MemoryStorage
-	pending     *raft.Ready // The batch whose record is not durable yet, or nil.
-	appliedTerm uint64      // The term of the last applied entry.
-	ticksLeft   int         // The time until this server starts an election.
+	pending     *raft.Ready      // The batch whose record is not durable yet, or nil.
+	appliedTerm uint64           // The term of the last applied entry.
+	applied     uint64           // Its index.
+	count       int              // The number of applied values.
+	proposed    map[string]bool  // The values that clients have given to this process.
+	reads       []raft.ReadState // The confirmed reads that wait until their index is applied.
+	ticksLeft   int              // The time until this server starts an election.
 	random      *rand.Rand
 	actions     []action // The response to the current event.
 }
 
 // newServer recovers a server from the records of a start event.
 func newServer(start event) *server {
-	s := &server{storage: raft.NewMemoryStorage(), random: rand.New(rand.NewSource(start.Seed))}
+	s := &server{storage: raft.NewMemoryStorage(), proposed: map[string]bool{}, random: rand.New(rand.NewSource(start.Seed))}
 	// Every log begins with the same snapshot, which only lists the voters.
 	initial := raftpb.SnapshotMetadata{Index: 1, Term: 1, ConfState: raftpb.ConfState{Voters: start.Servers}}
 	check(s.storage.ApplySnapshot(raftpb.Snapshot{Metadata: initial}))
@@ -51,8 +57,13 @@ func newServer(start event) *server {
 func (s *server) handle(e event) []action {
 	s.actions = []action{}
 	switch e.Type {
-	case "start", "timer":
+	case "start":
+		s.emit(action{"type": "declare", "features": []string{"reordering", "duplication", "loss", "reads"}})
 		s.tick()
+	case "timer":
+		s.tick()
+	case "read":
+		s.read(e.ID)
 	case "submit":
 		s.submit(e.Value)
 	case "receive":
@@ -88,12 +99,23 @@ func (s *server) resetElectionTimeout() {
 	s.ticksLeft = electionTicks + s.random.Intn(electionTicks)
 }
 
-// submit ignores the value unless this server leads and has applied the entries of all earlier terms.
+// submit refuses the value unless this server leads and has applied the entries of all earlier terms.
 func (s *server) submit(value string) {
 	status := s.node.BasicStatus()
 	if status.RaftState == raft.StateLeader && s.appliedTerm == status.Term {
 		check(s.node.Propose([]byte(value)))
 		s.emit(action{"type": "broadcast", "value": value, "epoch": status.Term})
+		s.proposed[value] = true
+	} else {
+		s.emit(action{"type": "refuse", "value": value})
+	}
+}
+
+// read starts a ReadIndex on a leader. The library needs a context that is never repeated, so followers forward no reads:
+// the network could duplicate them.
+func (s *server) read(id uint64) {
+	if s.node.BasicStatus().RaftState == raft.StateLeader {
+		s.node.ReadIndex([]byte(strconv.FormatUint(id, 10)))
 	}
 }
 
@@ -106,6 +128,9 @@ func (s *server) receive(m raftpb.Message) {
 
 // persist writes the term, the vote and the new entries as one atomic record, if the batch changes any of them.
 func (s *server) persist(ready raft.Ready) {
+	if ready.SoftState != nil && ready.RaftState == raft.StateLeader {
+		s.emit(action{"type": "lead", "term": s.node.BasicStatus().Term})
+	}
 	if !ready.MustSync {
 		s.finish(ready)
 		return
@@ -119,12 +144,26 @@ func (s *server) finish(ready raft.Ready) {
 	check(s.storage.Append(ready.Entries))
 	s.send(ready.Messages)
 	for _, e := range ready.CommittedEntries {
-		s.appliedTerm = e.Term
-		if len(e.Data) > 0 { // An empty entry is the no-op of a new leader.
-			s.emit(action{"type": "deliver", "value": string(e.Data)})
-		}
+		s.apply(e)
+	}
+	s.reads = append(s.reads, ready.ReadStates...)
+	for ; len(s.reads) > 0 && s.reads[0].Index <= s.applied; s.reads = s.reads[1:] {
+		s.emit(action{"type": "result", "id": json.Number(s.reads[0].RequestCtx), "count": s.count})
 	}
 	s.node.Advance(ready)
+}
+
+func (s *server) apply(e raftpb.Entry) {
+	s.applied, s.appliedTerm = e.Index, e.Term
+	value := string(e.Data)
+	if value == "" { // An empty entry is the no-op of a new leader.
+		return
+	}
+	s.count++
+	s.emit(action{"type": "deliver", "value": value})
+	if s.proposed[value] {
+		s.emit(action{"type": "acknowledge", "value": value})
+	}
 }
 
 func (s *server) send(messages []raftpb.Message) {

@@ -4,11 +4,14 @@ const { EventEmitter } = require('node:events')
 const HEARTBEAT_MS = 100
 const ELECTION_MS = 400
 
-/** Emits `apply` with each committed value. It has neither snapshots nor changes of membership. */
+const refusal = (message) => Object.assign(new Error(message), { code: 'REFUSED' })
+
+/** Emits `apply` with each committed value, and `lead` with each term that it wins. It has no snapshots, and fixed members. */
 class Raft extends EventEmitter {
   role = 'follower'
   commit = 0
   queue = Promise.resolve()
+  waiting = []
 
   constructor({ id, peers, storage, call }) {
     super()
@@ -22,9 +25,35 @@ class Raft extends EventEmitter {
     setInterval(() => this.exclusively(() => this.replicate()), HEARTBEAT_MS)
   }
 
-  /** Appends a value to the leader's log. Rejects on any other server. */
+  /** Resolves once the value is applied. Rejects with the code REFUSED if it never will be. */
   async propose(value) {
-    if (!(await this.exclusively(() => this.role === 'leader' && this.append(value)))) throw new Error('not the leader')
+    const entry = await this.exclusively(() => this.role === 'leader' && this.append(value))
+    if (!entry) throw refusal('not the leader')
+    await this.whenCommitted(entry.length)
+    if (this.termAt(entry.length) !== entry.term) throw refusal('another entry was committed in its place')
+  }
+
+  /** Resolves once this server has applied all values that were committed before the call. Rejects unless it leads. */
+  async read() {
+    if (this.role !== 'leader') throw refusal('not the leader')
+    // A new leader does not know yet which of its entries are committed, so the read waits for all of them.
+    const { length } = this.log
+    await this.confirmLeadership()
+    await this.whenCommitted(length)
+  }
+
+  /** Resolves once a majority has responded to a new heartbeat in this term, which may never happen. */
+  confirmLeadership() {
+    const { length } = this.log
+    const heartbeat = { type: 'append', after: length, afterTerm: this.termAt(length), entries: [], commit: 0 }
+    let responses = 1
+    return new Promise((resolve) => {
+      for (const peer of this.peers) this.ask(peer, heartbeat, () => this.isMajority(++responses) && resolve())
+    })
+  }
+
+  async whenCommitted(length) {
+    while (this.commit < length) await new Promise((resolve) => this.waiting.push(resolve))
   }
 
   /** Resolves to the response to a peer's call. */
@@ -92,6 +121,7 @@ class Raft extends EventEmitter {
       this.ask(peer, { type: 'vote', from: this.id, length, lastTerm: this.termAt(length) }, async (isGranted) => {
         if (!isGranted || this.role !== 'candidate' || !this.isMajority(++votes)) return
         this.role = 'leader'
+        this.emit('lead', this.ballot.term)
         this.followers = new Map(this.peers.map((id) => [id, { next: length, match: 0 }]))
         await this.append(null)
       })
@@ -108,7 +138,7 @@ class Raft extends EventEmitter {
   async append(value) {
     await this.save('log', [...this.log, { term: this.ballot.term, value }])
     this.replicate()
-    return true
+    return { length: this.log.length, term: this.ballot.term }
   }
 
   replicate() {
@@ -142,6 +172,7 @@ class Raft extends EventEmitter {
       const { value } = this.log[this.commit++]
       if (value !== null) this.emit('apply', value)
     }
+    for (const resolve of this.waiting.splice(0)) resolve()
   }
 }
 

@@ -10,7 +10,9 @@ export type Adapter = (server: SimulatedServer) => unknown
  * One server, from its start to its crash.
  *
  * Messages and stored values are copied. Besides JSON, they can contain `undefined`, any number, `bigint`, `Buffer`,
- * `Uint8Array`, `Date`, `Map`, `Set` and `Error`. Any other object becomes its `toJSON()`, or else a plain object.
+ * `ArrayBuffer` and its views, boxed primitives, `Date`, `Map`, `Set`, `RegExp`, `URL` and errors. An instance of the
+ * library's own class becomes its `toJSON()`, or else a plain object without methods. Any other built-in type, such as a
+ * `Promise`, ends the search without a verdict.
  */
 export interface SimulatedServer {
   /** The id of this server, from 1. */
@@ -21,7 +23,12 @@ export interface SimulatedServer {
   readonly disk: Disk
   /** The same disk, for a library whose storage is synchronous. */
   readonly blockingDisk: BlockingDisk
-  /** Sends a message. Messages to one server arrive in order, but a reset of the connection can lose the last ones. */
+  /**
+   * Declares what the library's real network can do to a single message, so that the search does it too. This also affects
+   * requests and responses: a duplicated request runs its handler twice. Throws after the first request.
+   */
+  readonly declare: (...faults: readonly ('reordering' | 'duplication' | 'loss')[]) => void
+  /** Sends a message. Without `declare`, those to one server arrive in order, but a reset can lose the last ones. */
   readonly send: (to: number, message: unknown) => void
   /**
    * Sends a message, and resolves to the result of the receiver's `onMessage` handler. Rejects if that handler fails, if
@@ -33,10 +40,21 @@ export interface SimulatedServer {
   /** Sets the handler that is called when a new connection replaces the one to a peer. Most libraries need none. */
   readonly onReset: (handler: (peer: number) => void) => void
   /**
-   * Sets the handler that proposes a value to the library. Until then, values are ignored. The handler may refuse a value
-   * by throwing or rejecting, which is only logged.
+   * Sets the handler that proposes a value to the library. Until then, values are ignored. If the handler throws or
+   * rejects, the outcome is unknown, and the error is only logged.
    */
   readonly onSubmit: (handler: (value: string) => unknown) => void
+  /** Reports that the library has told its client that the value is committed. */
+  readonly acknowledge: (value: string) => void
+  /** Reports that the library has promised its client never to apply the value. A timeout is no such promise. */
+  readonly refuse: (value: string) => void
+  /**
+   * Sets the handler that performs a linearizable read, and returns the number of applied values. It may throw, reject or
+   * return `undefined` if this server cannot answer. The search then also pauses this server, while its clocks continue.
+   */
+  readonly onRead: (handler: () => number | undefined | PromiseLike<number | undefined>) => void
+  /** Reports that this server has won the election of a term. */
+  readonly lead: (term: number) => void
   /** Reports that the library has applied a value. The list of applied values is empty at each start. */
   readonly deliver: (value: string) => void
   /** Reports that a snapshot has replaced the list of applied values. */

@@ -1,6 +1,7 @@
 /** A key-value store on the simulator's disk. Each write is one record with the changed keys, so a crash can follow it. */
 import type { BlockingDisk, Disk } from './adapter.js'
-import { fieldsOf, fromJson, isTagged, toJson } from './json-value.js'
+import type { ToJson } from './json-value.js'
+import { fieldsOf, fromJson, isTagged } from './json-value.js'
 import type { Outbox } from './outbox.js'
 import type { Timers } from './timers.js'
 
@@ -14,6 +15,7 @@ export class Store {
     records: readonly unknown[],
     private readonly outbox: Outbox,
     private readonly timers: Timers,
+    private readonly toJson: ToJson,
   ) {
     for (const record of records) this.apply(record)
   }
@@ -54,7 +56,7 @@ export class Store {
   }
 
   private write(values: Readonly<Record<string, unknown>>): void {
-    const record = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, toJson(value)]))
+    const record = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, this.toJson(value)]))
     this.apply(record)
     this.outbox.add({ type: 'write', record })
   }

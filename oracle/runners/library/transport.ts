@@ -1,7 +1,7 @@
 /** One server's messages, requests and responses, on the simulator's connections. */
 import type { SimulatedServer } from './adapter.js'
-import type { Tagged } from './json-value.js'
-import { fromJson, isTagged, toJson } from './json-value.js'
+import type { Tagged, ToJson } from './json-value.js'
+import { fromJson, isTagged } from './json-value.js'
 import type { Outbox } from './outbox.js'
 import type { Timers } from './timers.js'
 
@@ -29,6 +29,8 @@ const REQUEST_TIMEOUT_MS = 2000
 export class Transport {
   private readonly connections = new Map<number, Connection>()
   private requestCount = 0
+  /** The ids of requests follow this number. */
+  private firstId: number | undefined
   private handler: Handler | undefined
   private resetHandler: ((peer: number) => void) | undefined
   /** The messages and resets that have arrived before the handler was set. */
@@ -38,16 +40,17 @@ export class Transport {
   constructor(
     private readonly outbox: Outbox,
     private readonly timers: Timers,
+    private readonly toJson: ToJson,
     private readonly log: (what: string, error: unknown) => void,
   ) {}
 
   readonly send: SimulatedServer['send'] = (to, message) =>
-    this.outbox.add({ type: 'send', to, message: toJson(message) })
+    this.outbox.add({ type: 'send', to, message: this.toJson(message) })
 
   readonly request: SimulatedServer['request'] = (to, message, timeoutMs = REQUEST_TIMEOUT_MS) => {
-    const id = ++this.requestCount
+    const id = (this.firstId ?? 0) + ++this.requestCount
     const connection = this.connectionTo(to)
-    this.post(to, { value: toJson(message), $: 'request', id })
+    this.post(to, { value: this.toJson(message), $: 'request', id })
     const cancel = this.timers.set(timeoutMs, () =>
       connection.get(id)?.reject(networkError('ETIMEDOUT', `server ${to} did not respond within ${timeoutMs} ms`)),
     )
@@ -66,6 +69,13 @@ export class Transport {
     this.resetHandler = handler
   }
 
+  /** A response may then outlive its connection and a crash, so each process needs ids that the earlier ones have not used. */
+  expectStrays(seed: number): void {
+    if (this.firstId === undefined && this.requestCount > 0)
+      throw new Error('call server.declare before the first request')
+    this.firstId = seed
+  }
+
   receive(from: number, json: unknown): void {
     if (!isEnvelope(json)) return this.dispatch((handler) => handler(fromJson(json), from))
     const { id } = json
@@ -76,7 +86,7 @@ export class Transport {
     const respond = ($: Envelope['$'], result: unknown): void => {
       if ($ === 'error') this.log(`a request of server ${from} failed`, result)
       // After a reset, the peer may be a new process, whose requests have the same ids.
-      if (connection === this.connectionTo(from)) this.post(from, { value: toJson(result), $, id })
+      if (connection === this.connectionTo(from)) this.post(from, { value: this.toJson(result), $, id })
     }
     this.dispatch((handler) => {
       new Promise((resolve) => resolve(handler(value, from))).then(

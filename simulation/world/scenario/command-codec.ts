@@ -173,6 +173,7 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
   },
   setTimeouts: { server, timeouts },
   crashAtWrite: { server, write: number },
+  disorder: { percent: wholeNumber(0, 100) },
   ...serverFaultFields,
 })
 

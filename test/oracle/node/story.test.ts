@@ -63,7 +63,17 @@ it('shortens a step with huge records and many actions, but still names the valu
   const entries = [start(1), step(1, { type: 'timer', timer: null }, ...filler, write(['x'.repeat(1000), 'v7']))]
   const options = { seed: 1, voters: 3, observers: 0, clients: 1 }
   const violation = { clause: 'X', atMs: 0, what: 'v7' }
-  const run = { options, commands: [], durationMs: 0, notChecked: [], commandStarts: [0], entries, violation }
+  const run = {
+    options,
+    commands: [],
+    durationMs: 0,
+    notChecked: [],
+    checkedClaims: [],
+    messageFaults: [],
+    commandStarts: [0],
+    entries,
+    violation,
+  }
   const { summary } = nodeReportOf(run)
   expect(summary).toMatch(/#101 .*v7/)
   expect(summary.length).toBeLessThan(600)

@@ -14,7 +14,17 @@ const options = { seed: 1, voters: 3, observers: 0, clients: 1 }
 
 const traceText = (what: string, entries: readonly Entry[]): string => {
   const violation = { clause: 'X', atMs: 0, what }
-  const run = { options, commands: [], durationMs: 0, notChecked: [], commandStarts: [0], entries, violation }
+  const run = {
+    options,
+    commands: [],
+    durationMs: 0,
+    notChecked: [],
+    checkedClaims: [],
+    messageFaults: [],
+    commandStarts: [0],
+    entries,
+    violation,
+  }
   const { items, trace } = nodeReportOf(run)
   return numberItems(items, new Set(trace?.items))
 }

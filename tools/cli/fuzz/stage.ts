@@ -32,19 +32,20 @@ export const withStage = (summary: CampaignSummary, flags: FuzzFlags): FuzzSumma
   return { ...summary, outcome, stage: { name, isPassed: outcome === 'held' && reducedBy.length === 0, reducedBy } }
 }
 
-/** Returns the verdict on the stage, and what to do next. */
+/** Returns the lines with the verdict on the stage, and what to do next. */
 export const showStage = (
   { outcome, endedBy }: CampaignSummary,
   { name, isPassed, reducedBy }: StageResult,
-): string => {
+): readonly string[] => {
   // The last stage is also the default, whose users may not know the course.
-  const subject =
-    name === STAGE.everything ? `The whole test (stage ${name} of the course)` : `Stage ${name} (${STAGES[name].title})`
-  const verdict = `${subject} ${isPassed ? 'has passed' : 'has not passed yet'}.`
+  const verdict =
+    name === STAGE.everything
+      ? []
+      : [`Stage ${name} (${STAGES[name].title}) ${isPassed ? 'has passed' : 'has not passed yet'}.`]
   if (outcome === 'violated' || outcome === 'unknown') return verdict
-  if (isPassed) return `${verdict}\n${showNext(name)}`
+  if (isPassed) return [...verdict, showNext(name)]
   const obstacles = endedBy === undefined ? reducedBy : [...reducedBy, '--budget']
-  return `${verdict}\nRun the whole search${obstacles.length === 0 ? '' : `, without ${obstacles.join(' or ')}`}.`
+  return [...verdict, `Run the whole search${obstacles.length === 0 ? '' : `, without ${obstacles.join(' or ')}`}.`]
 }
 
 const showNext = (name: Stage): string => {

@@ -1,0 +1,127 @@
+/**
+ * Checks what nodes tell their clients, and which terms they claim to lead.
+ *
+ * All servers deliver prefixes of one sequence, which `Values` checks. A read therefore needs no search for an order: its
+ * count says which values it includes.
+ */
+import type { ServerId } from '../../src/core/configuration.js'
+import { pluralize } from '../../src/text/quantities.js'
+import type { Finding } from './properties.js'
+import type { NodeAction } from './protocol.js'
+import { deliveredBy, quote } from './protocol.js'
+import type { Values } from './values.js'
+
+type Outcome = Extract<NodeAction, { readonly type: 'acknowledge' | 'refuse' }>
+
+/** A client has learned that a value is committed. */
+interface Known {
+  readonly server: ServerId
+  readonly value: string
+  readonly source: 'acknowledgement' | 'read'
+}
+
+interface Read {
+  readonly server: ServerId
+  /** The number of values that clients knew of when the read began. */
+  readonly known: number
+}
+
+export class Claims {
+  /** The ids of the properties for which a report has been checked. */
+  readonly checked = new Set<string>()
+  private readonly outcomes = new Map<string, { readonly server: ServerId; readonly type: Outcome['type'] }>()
+  /** What clients have learned, oldest first. A read adds only its last value, which implies the earlier ones. */
+  private readonly known: Known[] = []
+  private readonly reads = new Map<number, Read>()
+  private readonly leaders = new Map<number, ServerId>()
+  private readCount = 0
+
+  constructor(private readonly values: Values) {}
+
+  /** Returns the id of a new read. */
+  beginRead(server: ServerId): number {
+    this.reads.set(++this.readCount, { server, known: this.known.length })
+    return this.readCount
+  }
+
+  /** Returns the number of values that a new read must include, as far as their positions are known. */
+  requiredCount(): number {
+    return Math.max(0, ...this.known.map(({ value }) => this.values.positionOf(value) ?? 0))
+  }
+
+  /** Checks the reports in one response. `Values` must have seen its deliveries, so that their order does not matter. */
+  check(server: ServerId, actions: readonly NodeAction[]): Finding | undefined {
+    return actions.map((action) => this.checkAction(server, action)).find((finding) => finding !== undefined)
+  }
+
+  /** Describes an acknowledged value that no server has delivered. That is a violation once later values are delivered. */
+  findLost(): Finding | undefined {
+    const lost = this.known.find(({ value }) => this.values.positionOf(value) === undefined)
+    if (lost === undefined) return undefined
+    const what = `Server ${lost.server} has acknowledged ${lost.value}, but the servers deliver later values without it.`
+    return { clause: 'CLIENT-ACK', what }
+  }
+
+  private checkAction(server: ServerId, action: NodeAction): Finding | undefined {
+    if (action.type === 'acknowledge' || action.type === 'refuse') return this.decide(server, action)
+    if (action.type === 'result') return this.endRead(server, action.id, action.count)
+    if (action.type === 'lead') return this.lead(server, action.term)
+    const value = deliveredBy(action).find((each) => this.outcomes.get(each)?.type === 'refuse')
+    if (value === undefined) return undefined
+    const what = `Server ${server} delivers ${value}, which server ${this.outcomes.get(value)?.server ?? ''} has refused.`
+    return { clause: 'CLIENT-REFUSAL', what }
+  }
+
+  private decide(server: ServerId, { type, value }: Outcome): Finding | undefined {
+    const what = `Server ${server} ${type}s ${quote(value)}`
+    if (this.values.numberOf(value) === 0)
+      return invalid(`${what}, which was never submitted. Report only submitted values`)
+    const earlier = this.outcomes.get(value)
+    if (earlier?.type === type) return undefined
+    if (earlier !== undefined)
+      return invalid(`${what}, which server ${earlier.server} has ${earlier.type}d. Report only one outcome per value`)
+    this.outcomes.set(value, { server, type })
+    this.checked.add(type === 'refuse' ? 'CLIENT-REFUSAL' : 'CLIENT-ACK')
+    if (type === 'acknowledge') this.known.push({ server, value, source: 'acknowledgement' })
+    else if (this.values.positionOf(value) !== undefined)
+      return { clause: 'CLIENT-REFUSAL', what: `${what}, which a server has already delivered.` }
+    return undefined
+  }
+
+  private endRead(server: ServerId, id: number, count: number): Finding | undefined {
+    const read = this.reads.get(id)
+    if (read?.server !== server)
+      return invalid(
+        `Server ${server} reports a result for read ${id}, which is not pending there. Answer each read once`,
+      )
+    this.reads.delete(id)
+    const what = `Server ${server} returns ${pluralize(count, 'value')} for read ${id}`
+    const { delivery } = this.values.counts()
+    if (count > delivery)
+      return { clause: 'CLIENT-READ', what: `${what}, but no server has delivered more than ${delivery}.` }
+    // A read that nothing precedes cannot be stale.
+    if (read.known > 0) this.checked.add('CLIENT-READ')
+    const missed = this.known
+      .slice(0, read.known)
+      .find(({ value }) => (this.values.positionOf(value) ?? Infinity) > count)
+    if (missed !== undefined) {
+      const verb = missed.source === 'read' ? 'returned' : 'acknowledged'
+      const why = `which server ${missed.server} had ${verb} before that read began`
+      return { clause: 'CLIENT-READ', what: `${what}, and so misses ${missed.value}, ${why}.` }
+    }
+    const value = this.values.at(count)
+    if (value !== undefined && count > this.requiredCount()) this.known.push({ server, value, source: 'read' })
+    return undefined
+  }
+
+  private lead(server: ServerId, term: number): Finding | undefined {
+    this.checked.add('UNIQUE-LEADER')
+    const first = this.leaders.get(term) ?? server
+    this.leaders.set(term, first)
+    if (first === server) return undefined
+    return { clause: 'UNIQUE-LEADER', what: `Server ${server} leads term ${term}, which server ${first} has led.` }
+  }
+}
+
+/** Such a report is probably a mistake of the adapter, so it ends the search without a verdict on the library. */
+const invalid = (what: string): Finding => ({ clause: 'UNKNOWN', what })
