@@ -1,13 +1,10 @@
 /**
  * Works out, from the steps alone, between which bounds the running terms of a leader must lie (SESS-7.10). Terms that are
  * too short can give a lock two holders, and terms that are too long delay the expiry of sessions without a reason.
- * Also checks that learners keep to their leader's terms.
  */
 import type { Timing } from '../../src/core/config.js'
-import type { ServerId } from '../../src/core/configuration.js'
 import type { Epoch } from '../../src/core/zxid.js'
 import type { Terms } from '../../src/server/packet.js'
-import type { Checker } from '../world/options.js'
 import type { WorldStep } from '../world/world-hooks.js'
 
 /** Returns the terms that a leader with these timeouts must set. */
@@ -15,6 +12,13 @@ export const termsOf = ({ syncLimit, tickTimeMs }: Timing): Terms => ({
   leaseMs: (syncLimit + 1) * tickTimeMs,
   tickMs: tickTimeMs,
 })
+
+/** Returns whether a session timeout is short, so that a lease outlasts a third of it (SESS-7). */
+export const isShort = ({ leaseMs }: Terms, timeoutMs: number): boolean => timeoutMs < 3 * leaseMs
+
+/** A lost server's lease ends, its last response takes a tick, and its client then waits for two thirds of the timeout. */
+export const noticeMsOf = ({ leaseMs, tickMs }: Terms, timeoutMs: number): number =>
+  tickMs + Math.max(timeoutMs, leaseMs + (2 * timeoutMs) / 3)
 
 /** Returns whether `longer` covers `shorter`. */
 export const isCovered = (shorter: Terms, longer: Terms): boolean =>
@@ -72,29 +76,5 @@ export class LiveTerms {
       .entries()
       .filter(([earlier]) => earlier < epoch)
       .reduce((covered, [, terms]) => coverBoth(covered, terms), NO_TERMS)
-  }
-}
-
-/**
- * Checks that a learner's lease ends within its leader's terms after the last grant has arrived. That needs only the learner's
- * own clock, which may drift. Whole servers share one clock, so ../host/checks/contract/leases.ts can demand more.
- */
-export const checkLearnerLeases: Checker = (_options, report) => {
-  const learners = new Map<ServerId, { readonly leaseMs: number; grantedAtMs: number }>()
-  return {
-    beforeEffects: ({ after: { lease, service }, event, id, now: { monotonicMs } }) => {
-      const packet = event.kind === 'Received' && event.side === 'leader' ? event.packet : undefined
-      if (packet?.type === 'NEWLEADER')
-        learners.set(id, { leaseMs: packet.terms?.current.leaseMs ?? 0, grantedAtMs: -Infinity })
-      const learner = learners.get(id)
-      if (learner === undefined) return
-      if (packet?.type === 'PING' && packet.grant !== undefined) learner.grantedAtMs = monotonicMs
-      const ageMs = monotonicMs - learner.grantedAtMs
-      if ('leader' in service && lease.endedAtMs === undefined && ageMs > learner.leaseMs)
-        report(
-          'SESS-7',
-          `server ${id} holds a lease of ${learner.leaseMs} ms, although its last grant is ${ageMs} ms old`,
-        )
-    },
   }
 }

@@ -7,6 +7,7 @@ import { checkWithZxids } from '../../model/consistency/check.js'
 import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
 import { showCall } from '../../model/consistency/history/history.js'
 import { all } from '../../model/consistency/verdict.js'
+import { checkKnowledge } from '../checks/knowledge/knowledge.js'
 import { checkSenders } from '../checks/senders/senders.js'
 import { syncSituations, watchSyncs } from '../checks/sync-situations.js'
 import { diagram } from '../world/reports/diagram.js'
@@ -62,7 +63,8 @@ export const runHostSchedule = async (
     log.note('helpful', `a firewall drops a packet from ${from.name} to ${to.name} on an old connection (port ${port})`)
   const clients = network.addNode('client')
   if (view !== 'outside') ensemble.hooks.push(checkContract(ensemble))
-  if (view === 'inside') ensemble.hooks.push(checkSenders(schedule, (clause, what) => log.report(clause, what)))
+  for (const check of view === 'inside' ? [checkSenders, checkKnowledge] : [])
+    ensemble.hooks.push(check(schedule, (clause, what) => log.report(clause, what)))
   ensemble.hooks.push(checkOldPasswords(ensemble))
   ensemble.hooks.push({ beforeEffects: watchSyncs((situation) => log.reach(syncSituations[situation])) })
   const procedures = { ...PROCEDURES, ...injected }

@@ -8,8 +8,8 @@ import * as SortedMaps from '../../../src/service/sorted-map.js'
 import * as Watches from '../../../src/service/watch.js'
 import { lengthOf } from '../../../src/service/watchers.js'
 import { violatedInvariants } from './invariant.js'
-import type { ObservedStep } from './step.js'
-import { expectAtMost, expectEqual, sumOf } from './step.js'
+import type { ObservedStep } from '../step.js'
+import { expectAtMost, expectEqual, sumOf } from '../step.js'
 
 export class ResourceCheck {
   private readonly paused = new Set<ConnectionId>()

@@ -6,7 +6,7 @@ import type { Request, SetWatches } from '../../../src/service/request.js'
 import type { WatchKind, WatchUsage } from '../../../src/service/watch.js'
 import { hasPermission } from '../../../model/sequential/access.js'
 import type { ModelEvent, ModelReplica } from './replica.js'
-import { sumOf } from './step.js'
+import { sumOf } from '../step.js'
 
 /** The index is the protocol's watcher type minus one. */
 const KINDS_BY_TYPE: readonly (readonly WatchKind[])[] = [

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest'
 import { countsByOwnTimeouts, keepsLapsedTerms, storesNoTerms } from '../../../simulation/bugs/session-patches.js'
 import { makeCheckedWorld } from '../../../simulation/checks/checked-world.js'
+import { checkKnowledge } from '../../../simulation/checks/knowledge/knowledge.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import { checkSenders } from '../../../simulation/checks/senders/senders.js'
-import { checkLearnerLeases } from '../../../simulation/checks/terms.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeDisk } from '../../../simulation/world/disks/disk.js'
 import type { Program } from '../../../simulation/world/machines/node.js'
@@ -46,9 +46,9 @@ describe('the checks of servers with different timeouts', () => {
       { kind: 'restart', server: 1 },
     ] as const
     const commands = [...changed, ...lockAt(1), { kind: 'isolate', server: 1 }, wait(12_000)] as const
-    expect(verdictOf(commands, countsByOwnTimeouts, [checkLearnerLeases])).toBe('SESS-7')
+    expect(verdictOf(commands, countsByOwnTimeouts, [checkKnowledge])).toBe('SESS-7')
     expect(verdictOf(commands, countsByOwnTimeouts)).toBe('TWO-HOLDERS')
-    expect(verdictOf(commands, undefined, [checkSenders, checkLearnerLeases])).toBeUndefined()
+    expect(verdictOf(commands, undefined, [checkSenders, checkKnowledge])).toBeUndefined()
   })
 
   it('report a leader that has forgotten longer terms, first in its NEWLEADER and then by two holders', () => {

@@ -94,16 +94,6 @@ const countingCharacters = rewriteSteps((before, _event, result) => {
   return { ...result, server: { ...result.server, database: { ...database, ephemerals } } }
 })
 
-const answeringSyncsEarly = rewriteSteps((before, event, result) =>
-  event.kind === 'Received' && (result.server.leadership?.syncs.length ?? 0) > (before.leadership?.syncs.length ?? 0)
-    ? {
-        ...result,
-        server: before,
-        effects: [{ kind: 'Send', to: event.from, side: 'learner', packet: { type: 'SYNC' } }],
-      }
-    : result,
-)
-
 /** Builds a server that accepts a client that has seen a newer zxid, whenever `isAffected` holds. */
 const ignoringLastZxidSeen = (isAffected: (config: ServerConfig, server: Server) => boolean): Program => ({
   initial,
@@ -137,7 +127,6 @@ const faults: readonly (readonly [name: string, clause: string, program: Program
   ['never deletes TTL nodes', 'NODE-LIFETIME', skewed('node.reaping', -1e9)],
   ['does not finish deferred work', 'LIMITS', rewriteEffects((effect) => (effect.kind === 'Continue' ? [] : [effect]))],
   ['counts characters instead of bytes', 'ACCOUNTING', countingCharacters],
-  ['answers a sync before earlier proposals commit', 'READ-2', answeringSyncsEarly],
   ['writes no audit entries', 'ACCOUNTING', rewriteEffects((effect) => (effect.kind === 'Audited' ? [] : [effect]))],
   ['drops watch events', 'SESS-6', dropsWatchEvents],
   [

@@ -1,7 +1,7 @@
-/** The input type and assertions of the service checks. */
-import type { ServerTimer } from '../../../src/server/event.js'
-import { describeDifferences } from '../../world/differences.js'
-import type { Report, WorldStep } from '../../world/world-hooks.js'
+/** The input type and assertions of the checks that follow one server. */
+import type { ServerTimer } from '../../src/server/event.js'
+import { describeDifferences } from '../world/differences.js'
+import type { Report, WorldStep } from '../world/world-hooks.js'
 
 /** A step, and a function that reports violations of its server. */
 export interface ObservedStep extends WorldStep {
