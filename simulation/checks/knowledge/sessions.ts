@@ -58,6 +58,8 @@ const activitiesOf = ({ after, before, config, effects, event }: ObservedStep): 
 export class SessionCheck {
   private readonly startedAtMs: number
   private readonly inherited: Server['database']['sessions']
+  /** The servers that each session has had in this epoch. */
+  private readonly owners = new Map<SessionId, ReadonlySet<ServerId>>()
   private leaseEndedAtMs: number
   /** The last time at which a session of an earlier epoch resumed for the first time. */
   private returnedAtMs = -Infinity
@@ -118,15 +120,18 @@ export class SessionCheck {
 
   /** The leader must remember every server that may still answer the client (SESS-7.5). */
   private checkServers({ activity, id, old, session }: Tracked, fail: Fail): void {
-    for (const owner of [...(old?.owners ?? []), activity?.owner, session.owner])
-      if (owner !== undefined && !session.owners.includes(owner)) fail('SESS-7', `lacks its owner, server ${owner}`)
+    const former = old === undefined ? [] : (this.owners.get(id) ?? [])
+    const owners = new Set([...former, activity?.owner, session.owner].filter((each) => each !== undefined))
+    this.owners.set(id, owners)
+    for (const owner of owners) if (!session.owners.includes(owner)) fail('SESS-7', `lacks its owner, server ${owner}`)
     if (session.isInherited !== SortedMaps.has(this.inherited, id))
       fail('SESS-7', `wrongly counts as ${session.isInherited ? 'a former' : 'this'} leader's`)
   }
 
   private checkExpiry(step: ObservedStep, id: SessionId, session: TrackedSession, fail: Fail): void {
     const { after, config, effects, now } = step
-    const { deadlineMs, isInherited, owners, timeoutMs } = session
+    const { deadlineMs, isInherited, timeoutMs } = session
+    const owners = [...(this.owners.get(id) ?? [])]
     const terms = termsOf(config.core.timing)
     const horizonMs = deadlineMs - (isShort(terms, timeoutMs) ? 0 : Math.floor(timeoutMs / 3))
     const lostAtMs = Math.max(...owners.map((owner) => this.lostAtMs(step, owner, horizonMs)))
