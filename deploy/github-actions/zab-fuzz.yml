@@ -28,6 +28,7 @@ jobs:
   fuzz:
     runs-on: ubuntu-latest
     timeout-minutes: 150
+    # Each shard uses all the cores of its runner.
     strategy:
       fail-fast: false
       matrix:

@@ -1,4 +1,4 @@
-# Fuzzes ZAB for one hour in eight pods. Each pod runs its own shard of the seeds.
+# Fuzzes ZAB for one hour in four pods. Each pod runs its own shard of the seeds, on two cores.
 #
 #   kubectl create -f zab-fuzz-job.yaml
 #   kubectl logs -l app.kubernetes.io/name=zab-fuzz --prefix --tail=-1
@@ -21,11 +21,11 @@ metadata:
     app.kubernetes.io/name: zab-fuzz
 spec:
   completionMode: Indexed
-  completions: 8
-  parallelism: 8
+  completions: 4
+  parallelism: 4
   # Failures are deterministic, so a failed pod is not retried. The other pods continue.
   backoffLimitPerIndex: 0
-  maxFailedIndexes: 8
+  maxFailedIndexes: 4
   ttlSecondsAfterFinished: 604800
   template:
     metadata:
@@ -52,7 +52,7 @@ spec:
             - name: SEED
               value: '1'
             - name: SHARDS
-              value: '8'
+              value: '4'
           command:
             - /bin/sh
             - -c
@@ -60,11 +60,13 @@ spec:
             - >-
               exec node tools/build/bootstrap.mjs zab fuzz --budget "$BUDGET" --seed "$SEED"
               --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS" --junit /tmp/fuzz.xml
+          # The fuzzer starts one worker per core of the limit, as far as they fit into the memory.
           resources:
             requests:
-              cpu: '1'
-              memory: 512Mi
+              cpu: '2'
+              memory: 1Gi
             limits:
+              cpu: '2'
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false

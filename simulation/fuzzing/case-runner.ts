@@ -13,17 +13,13 @@ import { faultNames, hostFaultNames } from '../world/faults.js'
 import { seedOfCase } from '../world/random.js'
 import type { Scenario } from '../world/scenario/scenario.js'
 import { instrument, NO_PROGRESS, progressOf } from './campaign.js'
-import type { Case } from './cases.js'
-import type { FuzzOptions } from './fuzz.js'
+import type { Case, DrawOptions } from './cases.js'
 import { DEFAULT_SERVERS } from './fuzz.js'
 import type { Level } from './levels.js'
 import type { FuzzSetup } from './subject.js'
 import { makeCountingChecker } from './subject.js'
 import type { Tally } from './tally.js'
 import { NO_TALLY } from './tally.js'
-
-/** The options that decide which schedule a case has. */
-export type DrawOptions = Pick<FuzzOptions, 'servers' | 'observers' | 'clients' | 'faults'>
 
 export interface FinishedCase {
   readonly run: Run | HostRun
@@ -48,10 +44,14 @@ export const makeCaseRunner = (target: FuzzSetup, options: DrawOptions): CaseRun
   const world = schedules(constraintsOf(target, options))
   const small = hostSchedules({ voters: servers ?? DEFAULT_SERVERS, observers, faults })
   const varied = hostSchedules({ voters: servers, observers, faults })
-  const draw: CaseRunner['draw'] = ({ level, seed, number }) =>
-    level === 'world'
-      ? sample(world, seedOfCase(seed, number))
-      : sample(number < SMALL_CASES ? small : varied, seedOfCase(seed, number))
+  const draw: CaseRunner['draw'] = ({ level, seed, number, timingSeed }) => {
+    if (level === 'host') {
+      const schedule = sample(number < SMALL_CASES ? small : varied, seedOfCase(seed, number))
+      return { ...schedule, seed: timingSeed ?? schedule.seed }
+    }
+    const { options: drawn, commands } = sample(world, seedOfCase(seed, number))
+    return { options: timingSeed === undefined ? drawn : withTiming(drawn, timingSeed), commands }
+  }
   return {
     draw,
     run: async (drawn) => {
@@ -67,6 +67,15 @@ export const makeCaseRunner = (target: FuzzSetup, options: DrawOptions): CaseRun
     emptyTally: (level) => (level === 'world' ? instrumentWorld(target).tallyOf(undefined) : hostTallyOf(undefined)),
   }
 }
+
+/** The remainders of a world's seed by 2, 3 and 5 select some of its settings. */
+const SETTINGS_IN_SEED = 30
+const TIMINGS = Math.floor(2 ** 32 / SETTINGS_IN_SEED)
+
+const withTiming = (options: Scenario['options'], timingSeed: number): Scenario['options'] => ({
+  ...options,
+  seed: (options.seed % SETTINGS_IN_SEED) + SETTINGS_IN_SEED * (timingSeed % TIMINGS),
+})
 
 /** Prepares one run of the world, with counters that start at zero. */
 const instrumentWorld = ({ subject }: FuzzSetup) => {

@@ -10,6 +10,7 @@
  * - 4: the search was interrupted, a worker has died, or a check was inconclusive.
  */
 import { Option } from 'commander'
+import { DEFAULT_DRAW } from '../../../simulation/fuzzing/cases.js'
 import { LEVELS } from '../../../simulation/fuzzing/levels.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
@@ -47,8 +48,8 @@ export const addFuzz: AddCommand = (program, finish) => {
     .option('--seed <number>', 'random seed for the schedules', integerBetween(0, 0xffff_ffff), 1)
     .addOption(new Option('--level <level>', 'simulate only the server logic, or only whole servers').choices(LEVELS))
     .option('--servers <number>', 'number of voters (default: 3, or varied for whole servers)', integerBetween(1, 9))
-    .option('--observers <number>', 'number of observers', integerBetween(0, 9), 1)
-    .option('--clients <number>', 'number of clients', integerBetween(1, 100), 3)
+    .option('--observers <number>', 'number of observers', integerBetween(0, 9), DEFAULT_DRAW.observers)
+    .option('--clients <number>', 'number of clients', integerBetween(1, 100), DEFAULT_DRAW.clients)
     .addOption(faultsOption())
     .addOption(
       new Option('--shard <i/n>', 'run shard i of n (shards use disjoint seeds)')

@@ -11,7 +11,8 @@ import type { Run, Schedule } from '../../../simulation/checks/schedule.js'
 import type { CampaignSummary, Checked, FuzzHost, Search } from '../../../simulation/fuzzing/fuzz.js'
 import { DEFAULT_SERVERS, search, shrinkFailure, shrinkHostFailure } from '../../../simulation/fuzzing/fuzz.js'
 import { makeCaseRunner } from '../../../simulation/fuzzing/case-runner.js'
-import { casesOf } from '../../../simulation/fuzzing/cases.js'
+import { casesOf, isDefaultDraw } from '../../../simulation/fuzzing/cases.js'
+import { CORPUS } from '../../../simulation/fuzzing/corpus.js'
 import { makeServerSearch } from '../../../simulation/fuzzing/server-search.js'
 import { levelsOf } from '../../../simulation/fuzzing/levels.js'
 import { isCheckpoint, STAGE, STAGES } from '../../../simulation/schedules/stages.js'
@@ -62,7 +63,8 @@ const fuzzServers = async (flags: FuzzFlags, signal: AbortSignal): Promise<numbe
   const { subject, bug } = target.right
   const execute = ({ options, commands }: Schedule): Run => makeExecutor(subject)(options, commands)
   const runner = makeCaseRunner(target.right, flags)
-  const cases = casesOf(flags.seed, flags.shard, levels.right)
+  const corpus = bug === undefined && isDefaultDraw(flags) ? CORPUS : undefined
+  const cases = casesOf(flags.seed, flags.shard, levels.right, corpus)
   const workers = startWorkers(flags, runner)
   const campaign = makeServerSearch(runner, levels.right, { cases, limit: flags.cases ?? Infinity }, workers)
   return searchAndReport(flags, signal, campaign, async (failed, host) => {

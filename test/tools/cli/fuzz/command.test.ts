@@ -7,6 +7,8 @@ import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readClauseTitles } from '../../../../tools/cli/clauses/clause-files.js'
+import { packToken, unpackToken } from '../../../../tools/cli/fuzz/token.js'
+import { value } from '../../../support/decoded.js'
 import { captureOutput } from '../../../support/run-command.js'
 import { zab } from './program.js'
 import { sharedDirectory } from '../../../support/ensemble.js'
@@ -49,7 +51,7 @@ describe('zab fuzz', () => {
 
   it('runs as many schedules as --cases specifies, unless an explicit --budget expires first', async () => {
     let nowMs = 0
-    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 40_000))
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 25_000))
     onTestFinished(() => clock.mockRestore())
     const unlimited = await run([...WORLD, '--cases', '2', '--json'])
     const limited = await run([...WORLD, '--budget', '60s', '--cases', '2', '--json'])
@@ -273,6 +275,40 @@ describe('zab fuzz --replay', () => {
     expect((await run(['fuzz', '--replay', changed])).stdout.length).toBeGreaterThan(
       (await run(['fuzz', '--replay', token])).stdout.length,
     )
+  })
+
+  describe('with a file of several schedules', () => {
+    const passing = packToken(value(unpackToken(held)))
+    const crash = [
+      { kind: 'crash', server: 3 },
+      { kind: 'advance', ms: 1000 },
+    ]
+    const failing = JSON.stringify({ ...JSON.parse(held), bug: 'commit-without-quorum', commands: crash })
+    const replayFile = (lines: readonly string[], ...options: readonly string[]) => {
+      writeFileSync(inside('tokens.txt'), lines.join('\n'))
+      return run(['fuzz', '--replay', inside('tokens.txt'), ...options])
+    }
+
+    it('replays each, and fails if one fails', async () => {
+      const wrapped = [passing.slice(0, 30), passing.slice(30)]
+      const lines = ['# regressions', ...wrapped, '', failing, held, passing]
+      const { status, stdout } = await replayFile(lines, '--json')
+      expect([status, JSON.parse(stdout)]).toMatchObject([
+        1,
+        [{ line: 2 }, { line: 5, violation: expect.anything() }, { line: 6 }, { line: 7 }],
+      ])
+      expect((await replayFile([passing, held, passing])).status).toBe(0)
+    })
+
+    it.each([
+      ['two tokens in one line', `${passing} ${passing}`],
+      ['two joined tokens', passing + passing],
+      ...['A', 'AA', 'AAA', 'AAAA', ' # why'].map((rest) => [`a token with ${rest} after it`, passing + rest]),
+      ['other text', 'see the ticket'],
+    ])('runs none if it has %s', async (_, line = '') => {
+      const { status, stdout, stderr } = await replayFile([passing, line])
+      expect([status, stdout, stderr]).toEqual([2, '', expect.stringContaining('tokens.txt:2')])
+    })
   })
 
   it('reports an unwritable --html path', async () => {

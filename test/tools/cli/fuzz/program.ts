@@ -11,6 +11,8 @@ export const zab = async (args: readonly string[]): Promise<number> => {
     status = exitCode
   }
   addFuzz(program, finish)
+  // A worker thread cannot load the sources. workers.test.ts runs the built program.
+  program.commands[0]?.setOptionValueWithSource('jobs', 1, 'default')
   try {
     await program.parseAsync(args, { from: 'user' })
   } catch (error) {
