@@ -40,6 +40,8 @@ export interface CheckedWorld extends World {
    * disabled.
    */
   readonly isRecovering: () => boolean
+  /** Describes the collections that would be too large if the servers were idle. Needs progress budgets. */
+  readonly excesses: () => readonly string[]
   /** Checks log replay over fuzzy snapshots of the committed sequence so far. `replay` defaults to `apply`. */
   readonly checkReplay: (replay?: typeof apply) => void
 }
@@ -77,6 +79,7 @@ export const makeCheckedWorld = (options: WorldOptions, program: Program = serve
     commits,
     history: (clients = world.clients) => ({ ...historyOf(clients, commits(clients)), settings }),
     isRecovering: () => budgets?.isRecovering() === true,
+    excesses: () => budgets?.excesses() ?? [],
     checkReplay: (replay = apply) =>
       checkFuzzyReplay({ replay, random: makeRandom(options.seed), report: view.report }, checks.committed()),
   }

@@ -1,13 +1,15 @@
 /**
- * Checks one failover of a healthy ensemble against tight time bounds (LIVE-1). This is the last phase of a run that
- * has progress budgets.
+ * Checks two failovers of a healthy ensemble against tight time bounds: after a crash (LIVE-1), and after a graceful
+ * stop (ELEC-14). This is the last phase of a run that has progress budgets.
  */
 import type { ServerId } from '../../src/core/configuration.js'
+import { lastZxid } from '../../src/core/history.js'
 import type { Epoch } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Server } from '../../src/server/state.js'
 import { failoverMs, joinMs, longestOf, roundTripMs } from './budgets/budgets.js'
-import { isQuorum } from './budgets/context.js'
+import { isQuorum, votersIn } from './budgets/context.js'
+import { MAX_DELAY_MS } from '../world/network/links.js'
 import type { WorldOptions } from '../world/options.js'
 import { livenessMsOf } from './progress.js'
 import type { CheckedWorld } from './checked-world.js'
@@ -15,15 +17,23 @@ import type { CheckedWorld } from './checked-world.js'
 /** An upper bound on the number of transactions that a run commits. */
 const SPARE_COUNTERS = 1_000_000
 
-/**
- * Waits until all members serve, then crashes the leader during a write. Only a minimal quorum survives, so the vote
- * cannot split and one election must suffice. The crashed servers must then rejoin without another election.
- */
+/** Waits until all members serve. Then crashes the leader, and shuts down its successor. */
 export const checkFailover = (world: CheckedWorld, options: WorldOptions): void => {
   if (options.hasBudgets !== true || options.failover !== true) return
   waitForRecovery(world)
-  const plan = planFailover(world, options)
-  if (plan === undefined) return
+  const first = world.isRecovering() ? undefined : planFailover(world, options)
+  if (first === undefined) return
+  checkCrash(world, options, first)
+  const second = hasSeenReconfiguration(world, first) ? undefined : planFailover(world, options)
+  // A voter without weight may keep the vote for itself, so no election is then sure to be unanimous.
+  if (second !== undefined && options.groups === undefined) checkShutdown(world, options, second)
+}
+
+/**
+ * Crashes the leader during a write. Only a minimal quorum survives, so the vote cannot split and one election must
+ * suffice. The crashed servers must then rejoin without another election.
+ */
+const checkCrash = (world: CheckedWorld, options: WorldOptions, plan: FailoverPlan): void => {
   writeWithSlowDisk(world, plan.leader)
   // Wait for less than a round trip, so that the seed selects the stage of the write at which the leader crashes.
   writeAndWait(world, Math.abs(options.seed) % roundTripMs)
@@ -32,6 +42,31 @@ export const checkFailover = (world: CheckedWorld, options: WorldOptions): void 
   expectServing(world, plan, plan.survivors, failoverMs, 'the leader crashed')
   for (const server of plan.members) world.run({ kind: 'restart', server })
   expectServing(world, plan, plan.members, joinMs, 'the crashed servers restarted')
+}
+
+/**
+ * Shuts down the leader during a write. It must commit its proposals first. With its final vote, the other voters must
+ * then serve again before their finalizeWait would have ended.
+ */
+const checkShutdown = (world: CheckedWorld, options: WorldOptions, plan: FailoverPlan): void => {
+  const { leader, members } = plan
+  writeAndWait(world, Math.abs(options.seed) % roundTripMs)
+  const peer = world.stateOf(leader)?.peer
+  if (peer === undefined || hasSeenReconfiguration(world, plan)) return
+  world.run({ kind: 'shutDown', server: leader })
+  for (let waitedMs = 0; waitedMs < joinMs && world.isUp(leader); waitedMs += 1) world.run({ kind: 'advance', ms: 1 })
+  const proposed = lastZxid(peer.history)
+  const isCommitted =
+    proposed.epoch !== plan.epoch || world.committed().some(({ zxid }) => Zxids.equals(zxid, proposed))
+  if (world.isUp(leader) || !isCommitted)
+    world.report(
+      'ELEC-14',
+      `server ${leader} does not commit ${Zxids.show(proposed)} and then stop within ${joinMs} ms`,
+    )
+  // All learners notice the stop at once. A vote would be lost if its receiver still followed the old leader.
+  for (const server of members) world.run({ kind: 'pause', server, ms: MAX_DELAY_MS })
+  const voters = votersIn(peer.configuration.committed).filter((id) => id !== leader)
+  expectServing(world, plan, voters, joinMs, 'the leader shut down')
 }
 
 /** Advances the time until no fault has effects any more, but at most until the deadline of liveness. */
@@ -60,7 +95,7 @@ const planFailover = (world: CheckedWorld, options: WorldOptions): FailoverPlan 
   const members = configuration.committed.members.map(({ id }) => id)
   const learners = members.filter((id) => id !== self)
   const survivors = minimalQuorum(options, leader, learners)
-  if (survivors === undefined || world.isRecovering()) return undefined
+  if (survivors === undefined) return undefined
   if (!members.every((id) => world.isSound(id) && isServing(world, id, epoch))) return undefined
   return { leader: self, epoch, configurationVersion: configuration.committed.version, members, survivors }
 }

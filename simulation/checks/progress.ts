@@ -6,7 +6,7 @@ import { configurationOf } from '../../src/service/configuration/data.js'
 import type { PersistentFault, WorldOptions } from '../world/options.js'
 import { isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
-import { budgetsOf, longestOf } from './budgets/budgets.js'
+import { attemptMsOf, budgetsOf, longestOf } from './budgets/budgets.js'
 import { votersIn } from './budgets/context.js'
 import type { CheckedWorld } from './checked-world.js'
 import { canElect } from './electability.js'
@@ -14,9 +14,11 @@ import { canElect } from './electability.js'
 /** With the default timeouts, the deadline for a write to commit once no new faults are injected (LIVE-1…4). */
 export const LIVENESS_MS = 60_000
 
-/** Returns that deadline for a world. It grows with the longest initLimit, because each failed election may last so long. */
-export const livenessMsOf = (world: CheckedWorld): number =>
-  LIVENESS_MS * Math.max(1, longestOf(world.timeouts(), 'initMs') / budgetsOf({}).initMs)
+/** Returns that deadline for a world. It grows with the longest attempt, because each failed election may last so long. */
+export const livenessMsOf = (world: CheckedWorld): number => {
+  const timeouts = Math.max(...world.servers.map((id) => world.stateOf(id)?.attemptLimit.timeouts ?? 0))
+  return LIVENESS_MS * Math.max(1, attemptMsOf(longestOf(world.timeouts(), 'initMs'), timeouts) / budgetsOf({}).initMs)
+}
 
 const STEP_MS = 2_000
 
@@ -44,6 +46,14 @@ export const checkRepairs = (world: CheckedWorld, options: WorldOptions): void =
     world.run({ kind: 'advance', ms: STEP_MS })
   for (const voter of incomplete())
     world.report('LIVE-1', `server ${voter} is still incomplete ${limitMs} ms after the last fault`)
+}
+
+/** Checks that the state of the servers shrinks to its idle size once their work is done. Call this after `settle`. */
+export const checkMemory = (world: CheckedWorld): void => {
+  const limitMs = livenessMsOf(world)
+  for (let waitedMs = 0; waitedMs < limitMs && world.excesses().length > 0; waitedMs += STEP_MS)
+    world.run({ kind: 'advance', ms: STEP_MS })
+  for (const excess of world.excesses()) world.report('LIMITS', excess)
 }
 
 /**
@@ -192,6 +202,14 @@ const sampleEpochs = (world: CheckedWorld, servers: readonly ServerId[]): EpochS
   return {
     leaderEpoch: epochs.length === 0 ? undefined : Math.max(...epochs),
     leaders: peers.flatMap(({ self, service }) => (service.kind === 'Leader' ? [self] : [])),
-    promised: Math.max(0, ...peers.map(({ acceptedEpoch }) => acceptedEpoch)),
+    promised: Math.max(0, ...peers.flatMap(promisesKnownTo)),
   }
 }
+
+/** Returns a server's own promise, and those of the voters that have registered with it, perhaps before their fault. */
+const promisesKnownTo = ({ acceptedEpoch, role }: Peer<unknown>): readonly Epoch[] => [
+  acceptedEpoch,
+  ...(role.kind === 'Leading' ? role.learners : []).flatMap(({ isCounted, stage }) =>
+    isCounted && stage.kind === 'Registered' ? [stage.acceptedEpoch] : [],
+  ),
+]

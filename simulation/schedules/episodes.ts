@@ -152,6 +152,8 @@ export const wait = (ms: number, maximumMs = ms): Steps => objects({ kind: 'adva
 export const waitOneOf = (...timesMs: readonly number[]): Steps => either(...timesMs.map((ms) => wait(ms)))
 /** Crashes a server. By default, a random prefix of its unsynced writes survives. */
 export const crash = (server: ServerId, loss?: Loss): Command => ({ kind: 'crash', server, ...(loss && { loss }) })
+/** Stops a server gracefully. */
+export const shutDown = (server: ServerId): Command => ({ kind: 'shutDown', server })
 /** Restarts a stopped server. */
 export const restart = (server: ServerId): Command => ({ kind: 'restart', server })
 /** Cuts all links of a server. */

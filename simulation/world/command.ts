@@ -140,6 +140,8 @@ export type Command =
    * limit of one server would not exceed the tick of another.
    */
   | { readonly kind: 'setTimeouts'; readonly server: ServerId; readonly timeouts: Timeouts }
+  /** Stops the process gracefully, so a leader first hands over (ELEC-14). A `restart` cuts the hand-over short. */
+  | { readonly kind: 'shutDown'; readonly server: ServerId }
   /**
    * Only nodes have this fault. The server crashes after the step that writes its `write`-th record from now on. It loses
    * that record and all later ones, and restarts at once. As the first command, it also counts the first start's records.
@@ -381,6 +383,8 @@ export const showCommand = (command: Command): string => {
       return `disturb ${command.percent} % of the messages from now on`
     case 'setTimeouts':
       return `give server ${command.server} the timeouts ${showTimeouts(command.timeouts)}`
+    case 'shutDown':
+      return `shut down server ${command.server}`
     case 'restart':
       return `restart server ${command.server}`
     case 'replaceDisk': {

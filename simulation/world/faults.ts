@@ -81,6 +81,8 @@ export const faultOf = (command: Command): FaultName | undefined => {
       return command.partial === true ? 'partialReset' : 'reset'
     case 'crash':
       return crashOf(command)
+    case 'shutDown':
+      return 'crash'
     case 'crashAtWrite':
       return 'crashAtEffect'
     case 'disorder':

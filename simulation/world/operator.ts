@@ -10,6 +10,7 @@ import { requestOf } from './command.js'
 import { crashAt, flushNow } from './disks/disk-queue.js'
 import type { MachineNode } from './machines/node.js'
 import * as Nodes from './machines/node.js'
+import { shutDown } from './machines/shutdown.js'
 import { impair } from './network/links.js'
 import * as Networks from './network/network.js'
 import { reconfigurableMemberOf } from './options.js'
@@ -127,6 +128,9 @@ const performOnMachine = (node: MachineNode, command: MachineCommand): void => {
     case 'crash':
       crash(node, command)
       return
+    case 'shutDown':
+      shutDown(node)
+      return
     case 'restart':
       Nodes.start(node)
       return
@@ -203,6 +207,7 @@ export const isNoteworthy = (world: WorldState, command: Command): boolean => {
     case 'replaceDisk':
       return world.nodes.get(command.server)?.host.canLoseDisk(command.server) === true
     case 'crash':
+    case 'shutDown':
     case 'pause':
       return isUp(command.server) === true
     case 'cut':

@@ -49,6 +49,8 @@ export interface WorldHooks {
   readonly synced?: (id: ServerId) => void
   /** Called when a process stops and loses its volatile state. */
   readonly stopped?: (id: ServerId) => void
+  /** Called for each step of a leader that has resigned. It has `stopped`, except for its final vote (ELEC-14). */
+  readonly resigned?: (step: WorldStep) => void
   /** Called before a client sends a request, including internal requests such as pings. Excludes raw clients. */
   readonly clientSending?: (client: string, request: Request) => void
   /** Called when a client notifies its application. `call` is the call that the notice completes, if any. */

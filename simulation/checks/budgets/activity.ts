@@ -27,6 +27,8 @@ export interface LearnerConnection {
   info?: Extract<Packet, { readonly type: 'FOLLOWERINFO' }>
   /** The last zxid that the learner reported in ACKEPOCH. */
   lastZxid?: Zxid
+  /** Whether that ACKEPOCH was the learner's first promise of the epoch. */
+  isNewPromise?: boolean
   /** The time at which the ACK of NEWLEADER arrived, or Infinity if it has not arrived yet. */
   syncedAtMs: number
   receivedAtMs: number
@@ -34,6 +36,28 @@ export interface LearnerConnection {
   acknowledged: Zxid
   /** The number of consecutive liveness checks at which an acknowledgement was overdue. */
   lateChecks: number
+}
+
+/** The attempts to lead or follow since a server last served (LIVE-2). */
+export interface Attempts {
+  /** The attempts that initLimit has ended after a poll. */
+  timeouts: number
+  /** The attempts that a poll has ended. */
+  stalls: number
+  isPolled: boolean
+  /** Whether a role has begun, or a write has completed, since the last poll of an attempt. */
+  hasAdvanced: boolean
+  /** The time of the last poll that has restarted initLimit. */
+  extendedAtMs: number
+  /** The number of consecutive polls without progress in the current attempt. The first poll does not count. */
+  idlePolls: number
+  /** Whether a LOOKING server has notified this one during the current attempt. */
+  hasSeenLooking: boolean
+}
+
+export const NO_ATTEMPTS: Readonly<Attempts> = {
+  ...{ timeouts: 0, stalls: 0, isPolled: false, hasAdvanced: true },
+  ...{ extendedAtMs: 0, idlePolls: -1, hasSeenLooking: false },
 }
 
 /** The recorded activity of one process. A crash discards this record. */
@@ -46,6 +70,9 @@ export interface Activity {
   roleAtMs: number
   /** The number of times that the server has retried connecting to the leader in its current role. */
   connectRetries: number
+  attempts: Attempts
+  /** The control messages to each peer in the second that began at `sinceMs`, and the rounds of syncs in that time. */
+  traffic: { readonly sinceMs: number; readonly counts: Map<ServerId, number>; syncRounds: number }
   serviceAtMs: number
   configuredAtMs: number
   /** The time of the latest protocol message from the leader. */
@@ -79,6 +106,8 @@ export interface ObservedStep {
 /** Creates the activity record for a process that is about to start. */
 export const makeActivity = (id: ServerId, server: Server, budgets: Budgets): Activity => ({
   budgets,
+  attempts: { ...NO_ATTEMPTS },
+  traffic: { sinceMs: -Infinity, counts: new Map(), syncRounds: 0 },
   ...{ id, server, roleAtMs: 0, serviceAtMs: 0, configuredAtMs: 0, receivedAtMs: 0, quorumAtMs: 0, resendMs: 0 },
   ...{ snapshot: Zxids.ZERO, connectRetries: 0, proposals: [], commits: [], learners: new Map(), clients: new Map() },
 })
@@ -140,7 +169,10 @@ const recordPacket = (learner: LearnerConnection | undefined, packet: Packet, no
   if (learner === undefined) return
   learner.receivedAtMs = nowMs
   if (packet.type === 'FOLLOWERINFO') learner.info ??= packet
-  if (packet.type === 'ACKEPOCH') learner.lastZxid = packet.lastZxid
+  if (packet.type === 'ACKEPOCH') {
+    learner.lastZxid = packet.lastZxid
+    learner.isNewPromise = packet.currentEpoch !== Zxids.REPEATED_PROMISE
+  }
   if (packet.type !== 'ACK') return
   learner.acknowledged = Zxids.max(learner.acknowledged, packet.zxid)
   // A learner's first ACK acknowledges NEWLEADER, so the earliest one marks the end of synchronization.

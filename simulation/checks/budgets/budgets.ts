@@ -20,6 +20,10 @@ export const failoverMs = worldTiming.minNotificationIntervalMs + worldTiming.fi
 export const RECOVERY_EPOCHS = 3
 export const CONNECT_RETRIES = 20
 
+/** Returns the limit of discovery and synchronization. It doubles with each timeout, up to one minute (LIVE-2). */
+export const attemptMsOf = (initMs: number, timeouts: number): number =>
+  Math.max(initMs, Math.min(initMs * 2 ** timeouts, 60_000))
+
 export type Budgets = ReturnType<typeof budgetsOf>
 
 /** Returns the budgets of a server with these timeouts. Times are in simulated milliseconds. */
@@ -33,7 +37,8 @@ export const budgetsOf = (options: Pick<WorldOptions, 'timeouts'>) => {
     heartbeatMs: tickTimeMs / 2,
     /** The leader checks its learners twice per syncLimit. */
     dropMs: 1.5 * syncMs,
-    leaveMs: syncMs + tickTimeMs / 10,
+    /** A learner checks its leader 50 times per tick (BCAST-8.3). */
+    leaveMs: syncMs + Math.ceil(tickTimeMs / 50) + 1,
     responseMs: tickTimeMs,
     /**
      * The time for failure detection and three election attempts. One attempt may already be in progress, one may split

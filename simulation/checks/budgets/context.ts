@@ -25,9 +25,17 @@ export interface Context extends BudgetHost {
 export const longestAmongRunning = ({ activities }: Context, name: keyof Budgets): number =>
   Math.max(0, ...activities.values().map(({ budgets }) => budgets[name]))
 
+/** Several checks need the voters at every step. */
+const knownVoters = new WeakMap<Configuration['members'], readonly ServerId[]>()
+
 /** Returns the ids of the voters. */
-export const votersIn = ({ members }: Configuration): readonly ServerId[] =>
-  members.filter(({ role }) => role === 'participant').map(({ id }) => id)
+export const votersIn = ({ members }: Configuration): readonly ServerId[] => {
+  const known = knownVoters.get(members)
+  if (known !== undefined) return known
+  const voters = members.filter(({ role }) => role === 'participant').map(({ id }) => id)
+  knownVoters.set(members, voters)
+  return voters
+}
 
 /** Returns whether `id` is a voter in the server's latest configuration. */
 export const isVoter = ({ peer }: Server, id: ServerId): boolean => votersIn(peer.configuration.lastSeen).includes(id)

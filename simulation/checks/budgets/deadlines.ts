@@ -9,7 +9,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Activity, LearnerConnection } from './activity.js'
 import { firstAfterMs } from './activity.js'
-import { joinMs, roundTripMs } from './budgets.js'
+import { attemptMsOf, joinMs, roundTripMs } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isQuorum, isVoter, votersIn } from './context.js'
 
@@ -30,15 +30,17 @@ export const checkDeadlines = (context: Context, own: Activity): void => {
     }
   }
   // The three cases are an established leader, a serving learner, and a server that is elected or has a leader but does
-  // not serve yet. The last wait has no start of its own (0), so it counts from `startMs`.
+  // not serve yet.
   const { service, peer } = own.server
   if (service.kind === 'Leader') checkLeader(context, own, deadline)
   else if (service.kind !== 'NotServing') {
     deadline('LIVE-3', budgets.leaveMs, own.receivedAtMs, 'has kept following the silent leader', service.leader)
     const leader = context.activities.get(service.leader)
     if (leader !== undefined) checkLearner(context, own, leader, deadline)
-  } else if (peer.role.kind !== 'Looking' && peer.role.kind !== 'Stopped')
-    deadline('LIVE-2', budgets.initMs, 0, 'has been in discovery or synchronization')
+  } else if (peer.role.kind !== 'Looking' && peer.role.kind !== 'Stopped') {
+    const { timeouts, extendedAtMs } = own.attempts
+    deadline('LIVE-2', attemptMsOf(budgets.initMs, timeouts), extendedAtMs, 'has been in discovery or synchronization')
+  }
 }
 
 /** Checks that a leader steps down without a quorum, commits with one, and serves its learners and clients in time. */
@@ -72,7 +74,7 @@ const checkConnection = (
   if (syncedAtMs === Infinity) {
     // The learner has not acknowledged NEWLEADER. Allow two periods and the handshake's round trips. A period is
     // initLimit, which doubles with each timeout of an earlier learner, up to one minute.
-    const periodMs = Math.min(budgets.initMs * 2 ** own.server.attemptLimit.timeouts, 60_000)
+    const periodMs = attemptMsOf(budgets.initMs, own.server.attemptLimit.timeouts)
     const handshakeMs = 2 * periodMs + joinMs
     return deadline('LIVE-2', handshakeMs, receivedAtMs, 'has failed to disconnect the unsynchronized learner', id)
   }
@@ -115,6 +117,8 @@ const checkLearner = (context: Context, own: Activity, leader: Activity, deadlin
  */
 const checkClients = (context: Context, own: Activity, leader: Activity, deadline: Deadline): void => {
   const { budgets } = leader
+  // A stopping leader ignores new requests.
+  if (leader.server.handOver !== 'NotBegun') return
   for (const [connection, { pending, atMs }] of own.clients) {
     if (pending <= 0) continue
     const sinceMs = Math.max(atMs, connectedSinceMs(context, leader, own.id))

@@ -84,6 +84,8 @@ const hasTimedOut = (
 const canLeave = (context: Context, step: ObservedStep): boolean => {
   const { own, before, event, effects } = step
   if (event.kind === 'Notified') return mustWithdraw(step)
+  // attempts.ts checks whether the attempt has stalled.
+  if (event.kind === 'Polled') return before.peer.service.kind === 'NotServing'
   if (event.kind === 'Disconnected') return event.side === 'leader' && !mustRetryConnection(context, step)
   if (event.kind === 'Received' && event.packet.type === 'LEADERINFO') {
     const isStale = event.packet.epoch < before.peer.acceptedEpoch
@@ -129,6 +131,7 @@ const canStepDown = (context: Context, step: ObservedStep): boolean => {
     if (info?.role === 'participant' && info.acceptedEpoch > acceptedEpoch && isVoter(before, id)) return true
   if (before.service.kind === 'Leader') return !hasSyncedQuorum(context, own) || isCounterExhausted(step)
   // From here on, the leader is not established yet.
+  if (event.kind === 'Polled') return before.peer.service.kind === 'NotServing'
   if (event.kind !== 'Received') return hasTimedOut(context, step, own.roleAtMs, step.own.budgets.initMs)
   return isVoter(before, event.from) && reportsLaterHistory(step)
 }

@@ -11,18 +11,24 @@ import type { Command } from '../../world/command.js'
 import type { WorldHooks } from '../../world/world-hooks.js'
 import type { Activity, ObservedStep } from './activity.js'
 import { hasChangedRole, makeActivity, recordEvent, recordOutcome } from './activity.js'
+import { checkAttempts } from './attempts.js'
 import { budgetsOf } from './budgets.js'
 import { type BudgetHost, type Context, longestAmongRunning } from './context.js'
 import { checkDeadlines } from './deadlines.js'
 import { checkDepartures, checkLeftovers, isCounterExhausted } from './departures.js'
 import { makeHealth } from './health.js'
+import { checkKnowledge } from './knowledge.js'
 import { checkAddition, checkRecovery, healthyGroup } from './recovery.js'
+import { checkTraffic, findExcess } from './resources.js'
+import { checkSuspicion } from './suspicion.js'
 import { checkTimeouts } from './timeouts.js'
 import { checkTransfers } from './transfers.js'
 import { checkVoting } from './voting.js'
 
 export interface BudgetMonitor extends WorldHooks {
   readonly isRecovering: () => boolean
+  /** Describes the collections that would be too large if the servers were idle. */
+  readonly excesses: () => readonly string[]
 }
 
 /** The monitor's state for one run. */
@@ -33,12 +39,14 @@ interface MonitorState extends Context {
   readonly epochsAtMs: number[]
   /** The time of the latest fault, repair, start, stop or exhaustion of zxids. Recovery is timed from it. */
   disturbedAtMs: number
+  /** The highest number of times that a server has doubled its initLimit. */
+  timeouts: number
 }
 
 /** Creates the budget monitor for one run. */
 export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
   const health = makeHealth(host)
-  const state: MonitorState = { ...host, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0 }
+  const state: MonitorState = { ...host, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0, timeouts: 0 }
   return {
     beforeCommand: (command) => beforeCommand(state, command),
     beforeEffect: (id, effect) => {
@@ -55,13 +63,14 @@ export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
       state.disturbedAtMs = host.nowMs()
     },
     isRecovering: () => isRecovering(state),
+    excesses: () => [...state.activities.values()].flatMap((own) => findExcess(state, own) ?? []),
   }
 }
 
 /** Checks all deadlines, because a server without timers may never take another step. Then records the command. */
 const beforeCommand = (state: MonitorState, command: Command): void => {
   for (const own of state.activities.values()) checkDeadlines(state, own)
-  checkRecovery(state, state.disturbedAtMs, state.epochsAtMs)
+  checkRecovery(state, state.disturbedAtMs, state.epochsAtMs, state.timeouts)
   const isFaultOrRepair = state.health.record(command)
   if (isFaultOrRepair) state.disturbedAtMs = state.nowMs()
 }
@@ -70,15 +79,20 @@ const beforeCommand = (state: MonitorState, command: Command): void => {
 const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig): void => {
   const { own, event, before, after, nowMs } = step
   checkDeadlines(state, own)
-  // The next five checks need a record that includes the step's event but not yet its outcome.
+  // The next checks need a record that includes the step's event but not yet its outcome.
   recordEvent(step)
   checkDepartures(state, step)
   checkTimeouts(state, step)
+  checkAttempts(state, step)
   checkVoting(state, step)
+  checkSuspicion(state, step)
+  checkTraffic(state, step)
   checkAddition(state, step)
   checkTransfers(state, step, config)
   recordOutcome(step)
   checkLeftovers(state, step)
+  checkKnowledge(state, step)
+  state.timeouts = Math.max(state.timeouts, own.attempts.timeouts)
   const wasLeader = before.service.kind === 'Leader'
   if (!wasLeader && after.service.kind === 'Leader') state.epochsAtMs.push(nowMs)
   const hasRunOutOfZxids = wasLeader && hasChangedRole(step) && isCounterExhausted(step)

@@ -1,6 +1,6 @@
 /** Checks that all members of a healthy quorum start serving within a bounded time and number of epochs (LIVE-1). */
 import type { Activity, ObservedStep } from './activity.js'
-import { RECOVERY_EPOCHS } from './budgets.js'
+import { attemptMsOf, RECOVERY_EPOCHS } from './budgets.js'
 import type { Context } from './context.js'
 import { isQuorum, isVoter, longestAmongRunning, votersIn } from './context.js'
 import { cutsBetween } from '../../world/network/links.js'
@@ -67,10 +67,18 @@ const canJoin = ({ id, server }: Activity, { server: leader }: Activity): boolea
 
 /**
  * Checks that a healthy quorum recovers within the budget. `disturbedAtMs` is the time of the latest fault or repair.
- * `epochsAtMs` lists the times at which leaders were established.
+ * `epochsAtMs` lists the times at which leaders were established. `timeouts` is the highest number of times that a
+ * server has doubled its initLimit.
  */
-export const checkRecovery = (context: Context, disturbedAtMs: number, epochsAtMs: readonly number[]): void => {
-  const recoveryMs = longestAmongRunning(context, 'recoveryMs')
+export const checkRecovery = (
+  context: Context,
+  disturbedAtMs: number,
+  epochsAtMs: readonly number[],
+  timeouts: number,
+): void => {
+  const initMs = longestAmongRunning(context, 'initMs')
+  const recoveryMs =
+    longestAmongRunning(context, 'recoveryMs') + RECOVERY_EPOCHS * (attemptMsOf(initMs, timeouts) - initMs)
   const isOverBudget = (sinceMs: number): { readonly time: boolean; readonly epochs: boolean } => ({
     time: context.nowMs() - sinceMs > recoveryMs,
     // More than N epochs began after `sinceMs` if the (N + 1)-th latest one did.

@@ -1,6 +1,6 @@
 /**
  * Checks that a server has a timer running whenever it waits. This detects a missing timer even if the run never
- * injects the rare fault that would make the timer fire.
+ * injects the rare fault that would make the timer fire. No timer may outlive its role.
  */
 import type { Role } from '../../../src/core/state.js'
 import type { TimerName } from '../../../src/core/timer.js'
@@ -14,32 +14,46 @@ import type { Context } from './context.js'
 interface Timeout {
   readonly clause: string
   /** The expected duration of the timer. Absent if the duration varies. */
-  readonly ms?: (budgets: Budgets) => number
+  readonly ms?: (budgets: Budgets, step: ObservedStep) => number | undefined
+  /** The roles in which the timer may run. */
+  readonly roles: readonly Role<unknown>['kind'][]
   readonly isNeeded: (role: Role<unknown>, step: ObservedStep) => boolean
 }
 
 const isBroadcasting = (role: Role<unknown>): boolean => 'phase' in role && role.phase.kind === 'Broadcasting'
 
+const LEARNERS = ['Following', 'Observing'] as const
+
 const timeouts: Readonly<Record<TimerName, Timeout>> = {
-  'election.resend': { clause: 'ELEC-11', isNeeded: (role) => role.kind === 'Looking' },
+  'election.resend': { clause: 'ELEC-11', roles: ['Looking'], isNeeded: (role) => role.kind === 'Looking' },
   'election.finalize': {
     clause: 'ELEC-5',
+    roles: ['Looking'],
     ms: () => worldTiming.finalizeWaitMs,
     isNeeded: (role) => role.kind === 'Looking' && role.finalizing,
   },
   'phase.limit': {
     clause: 'LIVE-2',
-    ms: ({ initMs }) => initMs,
+    roles: ['Leading', ...LEARNERS],
+    // attempts.ts checks the duration that a poll sets.
+    ms: ({ initMs }, { event }) => (event.kind === 'Polled' ? undefined : initMs),
     isNeeded: (role) => role.kind === 'Leading' || ('leader' in role && !isBroadcasting(role)),
   },
   'leader.ping': {
     clause: 'LIVE-3',
+    roles: ['Leading'],
     ms: ({ heartbeatMs }) => heartbeatMs,
     isNeeded: (role) => role.kind === 'Leading' && isBroadcasting(role),
   },
-  liveness: { clause: 'LIVE-3', isNeeded: isBroadcasting },
+  liveness: {
+    clause: 'LIVE-3',
+    roles: ['Leading', ...LEARNERS],
+    ms: ({ syncMs }, { after }) => (after.peer.role.kind === 'Leading' ? syncMs / 2 : undefined),
+    isNeeded: isBroadcasting,
+  },
   'learner.reconnect': {
     clause: 'DISC-1',
+    roles: LEARNERS,
     ms: () => worldTiming.reconnectDelayMs,
     isNeeded: (role, { event }) =>
       'leader' in role && event.kind === 'Disconnected' && event.side === 'leader' && event.from === role.leader,
@@ -55,14 +69,19 @@ export const checkTimeouts = ({ nodeOf, report }: Context, step: ObservedStep): 
   const timerEffects = effects.filter((effect) => 'timer' in effect)
   const isRoutine = event.kind !== 'TimerFired' && event.kind !== 'Disconnected' && before.service === after.service
   if (isRoutine && timerEffects.length === 0 && !hasChangedRole(step)) return
-  const running = nodeOf(own.id)?.timers.running() ?? []
+  const timers = nodeOf(own.id)?.timers
+  const { role } = after.peer
   for (const name of timerNames) {
-    const { clause, isNeeded } = timeouts[name]
-    const ms = timeouts[name].ms?.(own.budgets)
-    if (isNeeded(after.peer.role, step) && !running.some(({ timer }) => timer === name))
-      report(clause, `server ${own.id} is waiting but has not set the timer ${name}`)
+    const { clause, roles, isNeeded } = timeouts[name]
+    const ms = timeouts[name].ms?.(own.budgets, step)
+    if (timers?.isSet(name) === true) {
+      if (!roles.includes(role.kind)) report(clause, `server ${own.id} keeps the timer ${name} of an earlier role`)
+    } else if (isNeeded(role, step)) report(clause, `server ${own.id} is waiting but has not set the timer ${name}`)
     for (const change of timerEffects)
       if (change.kind === 'SetTimer' && change.timer === name && ms !== undefined && change.afterMs !== ms)
         report(clause, `server ${own.id} sets the timer ${name} to ${change.afterMs} ms instead of ${ms} ms`)
   }
+  const isRetry = event.kind === 'TimerFired' && event.timer === 'learner.reconnect'
+  if (isRetry && !effects.some(({ kind }) => kind === 'Connect'))
+    report('DISC-1', `server ${own.id} does not retry the connection to its leader`)
 }

@@ -21,6 +21,7 @@ export const checkTransfers = (context: Context, step: ObservedStep, config: Ser
   for (const effect of step.effects)
     if (effect.kind === 'Send' && effect.packet.type === 'NEWLEADER')
       checkSynchronization(context, step, config, effect.to)
+  checkLogSearch(context, step, config)
   if (step.before.peer.history !== step.after.peer.history) checkObservers(context, step)
   // The remaining limits apply only to steps that change the database, apart from loading it at startup.
   if (step.before.database === step.after.database || step.event.kind === 'Started') return
@@ -62,6 +63,15 @@ const checkSynchronization = (context: Context, step: ObservedStep, config: Serv
       if (!Zxids.isAfter(packet.entry.zxid, learnerEnd)) reportNeedless(`PROPOSAL ${Zxids.show(packet.entry.zxid)}`)
       learnerEnd = packet.entry.zxid
     }
+  }
+}
+
+/** Checks that a leader reads its log only if it may send it, and only for a learner that is behind its window. */
+const checkLogSearch = ({ report }: Context, { own, effects }: ObservedStep, { core }: ServerConfig): void => {
+  for (const effect of effects) {
+    if (effect.kind !== 'SeekLog') continue
+    if (core.limits.snapshotSizeFactor < 0 || !Zxids.isBefore(effect.range.after, effect.range.upTo))
+      report('SYNC-4', `server ${own.id} needlessly searches its log for server ${effect.learner}`)
   }
 }
 

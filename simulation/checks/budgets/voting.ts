@@ -129,13 +129,21 @@ const checkDecision = ({ report }: Context, { own, event, before, after }: Obser
     report('ELEC-5', `server ${own.id} keeps waiting although all voters agree`)
 }
 
-/** A voter must respond to a server that has missed the election result or is in an earlier round. */
-const checkResponse = ({ report }: Context, step: ObservedStep): void => {
+/** A voter must respond to a server that has missed the election result or is in an earlier round, and only to those. */
+const checkResponse = ({ report, options }: Context, step: ObservedStep): void => {
   const { own, event, before } = step
-  if (event.kind !== 'Notified' || event.notification.state !== 'LOOKING' || hasChangedRole(step)) return
+  if (event.kind !== 'Notified' || hasChangedRole(step)) return
   const { from, notification } = event
   const { role, round } = before.peer
+  if (notification.state !== 'LOOKING') {
+    // Two such servers would respond to each other forever. With reconfiguration, a hint can introduce a voter.
+    if (hasNotified(step, from) && (role.kind !== 'Looking' || options.reconfiguration !== true))
+      report('ELEC-8', `server ${own.id} responds to server ${from}, which already has a leader`)
+    return
+  }
   if (hasNotified(step, from)) return
+  if (options.reconfiguration !== true && !isVoter(before, from))
+    report('ELEC-9', `server ${own.id} does not respond to observer ${from}, which needs to find the leader`)
   if (![own.id, from, notification.vote.leader].every((id) => isVoter(before, id))) return
   if (role.kind === 'Leading' || role.kind === 'Following')
     report('ELEC-8', `server ${own.id} does not report the current leader to server ${from}`)

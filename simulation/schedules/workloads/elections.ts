@@ -6,10 +6,12 @@
  * messages until `heal`.
  */
 import * as fc from 'fast-check'
-import { objects } from '../combinators.js'
-import type { Episode, Workload } from '../episodes.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import { serversOf } from '../../world/options.js'
+import { between, objects } from '../combinators.js'
+import type { Episode, Steps, Workload } from '../episodes.js'
 import { append, crash, cut, either, episodes, flush, heal, isolate, maybe, moveClient } from '../episodes.js'
-import { repeat, reset, restart, slowDisk, wait, waitOneOf, withKnownLeader } from '../episodes.js'
+import { repeat, reset, restart, shutDown, slowDisk, using, wait, waitOneOf, withKnownLeader } from '../episodes.js'
 
 const briefly = waitOneOf(1, 3, 10, 30)
 const forElection = waitOneOf(300, 1000, 3000)
@@ -132,3 +134,46 @@ export const lateStart: Episode = ({ server, other, third, client }) => {
     [heal, append(client), wait(1500)],
   ]
 }
+
+/** One process lives through many restarts of its peers, elections and reconnections, and sometimes a long outage. */
+export const longLife: Workload = (options, length) =>
+  using(between(1, options.voters), (survivor) => {
+    const others = serversOf(options).filter((id) => id !== survivor)
+    const stop = (server: ServerId): Steps => (server === survivor ? [] : either(shutDown(server), crash(server)))
+    const cycles = episodes(
+      ({ anyServer: server, anyRequest }) => [
+        repeat(2, anyRequest),
+        wait(0, 10),
+        stop(server),
+        wait(100, 500),
+        restart(server),
+        wait(200),
+      ],
+      ({ server, other, anyRequest }) => [anyRequest, reset(server, other), wait(300)],
+    )
+    const outage = [others.map(stop), wait(10_000, 30_000), others.map(restart)]
+    return [cycles(options, 3 * length), maybe(outage), cycles(options, 2 * length)]
+  })
+
+/**
+ * The elected server fails to lead, so its followers must time out and pass it over (LIVE-2, ELEC-15). The highest id wins
+ * an election between equal histories.
+ */
+export const failedLeaders = episodes(({ lastVoter: leader }) => {
+  const followers = [Math.max(1, leader - 1), Math.max(1, leader - 2)]
+  const all = [leader, ...followers]
+  const some = (stepsOf: (follower: ServerId) => Steps): Steps =>
+    using(fc.subarray(followers, { minLength: 1 }), (chosen) => chosen.map(stepsOf))
+  const fault = either(
+    some((follower) => cut(follower, leader, 'quorum')),
+    some((follower) => cut(leader, follower, 'quorum')),
+    slowDisk(leader, 10_000),
+    some((follower) => slowDisk(follower, 10_000)),
+    objects({ kind: 'pause', server: leader }, { ms: between(1000, 8000) }),
+  )
+  return [
+    // The fault begins at any stage of the election, the discovery or the synchronization.
+    [wait(300), all.map((id) => crash(id)), all.map(restart), wait(0, 40), fault, maybe(wait(0, 3000), fault)],
+    [waitOneOf(3000, 7000, 20_000), heal, all.map((server) => ({ kind: 'repair', server }) as const)],
+  ]
+})

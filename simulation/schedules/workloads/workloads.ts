@@ -22,6 +22,8 @@ export const workloads = {
   uncommittedTails: Elections.uncommittedTails,
   quickRestarts: Elections.quickRestarts,
   returningLeader: Elections.returningLeader,
+  failedLeaders: Elections.failedLeaders,
+  longLife: Elections.longLife,
   bursts: Recovery.bursts,
   crashesDuringSync: Recovery.crashesDuringSync,
   crashesInNewEpoch: Recovery.crashesInNewEpoch,

@@ -20,6 +20,7 @@ export interface Timers {
   readonly stallFor: (ms: number) => void
   /** Ends a stall, and reschedules the timers that a stall or a drift has moved. The drift must have ended. */
   readonly repair: () => void
+  readonly isSet: (timer: ServerTimer) => boolean
   /** Returns the pending timers and their deadlines. */
   readonly running: () => readonly PendingTimer[]
   /** Fires the timer now, if it is set. */
@@ -54,6 +55,7 @@ export const makeTimers = (host: TimersHost): Timers => {
       state.stalledUntilMs = host.nowMs() + ms
     },
     repair: () => repair(state),
+    isSet: (timer) => running.has(timer),
     running: () => [...running.values()].map(({ timer, atMs }) => ({ timer, atMs })),
     fireNow: (timer) => {
       const pending = running.get(timer)

@@ -172,6 +172,7 @@ export const command = taggedUnion<Command, 'kind'>('a command', 'kind', {
     version: optional(oneOf('last', 'unknown')),
   },
   setTimeouts: { server, timeouts },
+  shutDown: { server },
   crashAtWrite: { server, write: number },
   disorder: { percent: wholeNumber(0, 100) },
   ...serverFaultFields,

@@ -10,7 +10,8 @@ const HOUR_MS = 3_600_000
 const LONGEST_TIMER_MS = 60_000
 
 /** The commands for one server that start no fault which `repair` must end. Any other command needs a row below. */
-type Unrelated = 'crash' | 'crashAtWrite' | 'restart' | 'replaceDisk' | 'flip' | 'jump' | 'isolate' | NoFault
+type Unrelated =
+  'crash' | 'shutDown' | 'crashAtWrite' | 'restart' | 'replaceDisk' | 'flip' | 'jump' | 'isolate' | NoFault
 type NoFault = 'repair' | 'flush' | 'fire' | 'move' | 'rawConnect' | 'setTimeouts'
 type Repairable = Exclude<Extract<Command, { readonly server: number }>['kind'], Unrelated>
 
