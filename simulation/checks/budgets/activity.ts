@@ -25,6 +25,8 @@ export interface TimedZxid {
 export interface LearnerConnection {
   readonly openedAtMs: number
   info?: Extract<Packet, { readonly type: 'FOLLOWERINFO' }>
+  /** Whether the server has lowered the promise in `info`, because it is too far ahead (EDGE-2). */
+  isLowered?: boolean
   /** The last zxid that the learner reported in ACKEPOCH. */
   lastZxid?: Zxid
   /** Whether that ACKEPOCH was the learner's first promise of the epoch. */
@@ -120,8 +122,13 @@ export const firstAfterMs = (list: readonly TimedZxid[], zxid: Zxid): number =>
 export const hasChangedRole = ({ before, after }: ObservedStep): boolean =>
   before.peer.incarnation !== after.peer.incarnation || before.peer.role.kind !== after.peer.role.kind
 
+/** Returns whether the server refuses or corrects the step's message, because it may be forged (EDGE-2). */
+export const hasObjected = ({ effects }: ObservedStep): boolean =>
+  effects.some((effect) => effect.kind === 'Log' && effect.line[2] === 'peer.implausible')
+
 /** Updates the server's record from the event of a step: connections, receive times and timer counts. */
-export const recordEvent = ({ own, nowMs, event }: ObservedStep): void => {
+export const recordEvent = (step: ObservedStep): void => {
+  const { own, nowMs, event } = step
   switch (event.kind) {
     case 'Started':
       own.snapshot = event.database.lastProcessed
@@ -145,7 +152,7 @@ export const recordEvent = ({ own, nowMs, event }: ObservedStep): void => {
       if (!isCorePacket(event.packet)) return
       // `side` is the role of the remote end of the connection.
       if (event.side === 'leader') own.receivedAtMs = nowMs
-      else recordPacket(own.learners.get(event.from), event.packet, nowMs)
+      else recordPacket(own.learners.get(event.from), event.packet, step)
       return
     case 'TimerFired':
       if (event.timer === 'learner.reconnect') own.connectRetries += 1
@@ -165,10 +172,14 @@ const countLateAcks = ({ budgets, learners, proposals }: Activity, nowMs: number
 }
 
 /** Records a learner's packet at the leader. */
-const recordPacket = (learner: LearnerConnection | undefined, packet: Packet, nowMs: number): void => {
+const recordPacket = (learner: LearnerConnection | undefined, packet: Packet, step: ObservedStep): void => {
   if (learner === undefined) return
+  const { nowMs } = step
   learner.receivedAtMs = nowMs
-  if (packet.type === 'FOLLOWERINFO') learner.info ??= packet
+  if (packet.type === 'FOLLOWERINFO') {
+    learner.info ??= packet
+    learner.isLowered = hasObjected(step)
+  }
   if (packet.type === 'ACKEPOCH') {
     learner.lastZxid = packet.lastZxid
     learner.isNewPromise = packet.currentEpoch !== Zxids.REPEATED_PROMISE

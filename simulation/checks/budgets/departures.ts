@@ -10,7 +10,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { showEvent } from '../../world/reports/show.js'
 import { hasDataOrDamage } from '../elections.js'
 import type { ObservedStep } from './activity.js'
-import { hasChangedRole } from './activity.js'
+import { hasChangedRole, hasObjected } from './activity.js'
 import { CONNECT_RETRIES, joinMs } from './budgets.js'
 import type { Context } from './context.js'
 import { hasSyncedQuorum, isVoter, votersIn } from './context.js'
@@ -82,15 +82,14 @@ const hasTimedOut = (
  * timeout, a withdrawn declaration, or a reconfiguration.
  */
 const canLeave = (context: Context, step: ObservedStep): boolean => {
-  const { own, before, event, effects } = step
+  const { own, before, event } = step
   if (event.kind === 'Notified') return mustWithdraw(step)
   // attempts.ts checks whether the attempt has stalled.
   if (event.kind === 'Polled') return before.peer.service.kind === 'NotServing'
   if (event.kind === 'Disconnected') return event.side === 'leader' && !mustRetryConnection(context, step)
   if (event.kind === 'Received' && event.packet.type === 'LEADERINFO') {
     const isStale = event.packet.epoch < before.peer.acceptedEpoch
-    // The server logs this event (`line[2]`) if the offered epoch is so far ahead that it may be forged.
-    return isStale || effects.some((effect) => effect.kind === 'Log' && effect.line[2] === 'peer.implausible')
+    return isStale || hasObjected(step)
   }
   // initLimit bounds the time to join the leader. After that, syncLimit bounds the leader's silence.
   if (event.kind === 'TimerFired')

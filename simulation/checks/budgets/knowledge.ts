@@ -10,6 +10,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import { isSameValue } from '../../world/equality.js'
 import { quorumPredicateOf } from '../../world/quorums.js'
 import type { LearnerConnection, ObservedStep } from './activity.js'
+import { hasObjected } from './activity.js'
 import type { Context } from './context.js'
 import { isVoter, votersIn } from './context.js'
 
@@ -18,7 +19,7 @@ export const checkKnowledge = (context: Context, step: ObservedStep): void => {
   const { event, before, after } = step
   const [former, role] = [before.peer.role, after.peer.role]
   if (role.kind === 'Leading' && (role !== former || event.kind === 'Received')) checkLearners(context, step, role)
-  if (role.kind === 'Looking') checkVotes(context, step, role)
+  if (role.kind === 'Looking' && !hasObjected(step)) checkVotes(context, step, role)
   const hasDecided = 'finalVote' in role && after.peer.incarnation === before.peer.incarnation + 1
   if (former.kind === 'Looking' && hasDecided && event.kind === 'Notified' && event.notification.state !== 'LOOKING')
     checkJoin(context, step, withReport(former, event.from, event.notification, before.peer.round), role.finalVote)
@@ -39,7 +40,8 @@ const checkLearners = ({ report }: Context, step: ObservedStep, { learners, phas
     const error = connection === undefined ? NOT_CONNECTED : findError(learner, connection, isVoter(after, learner.id))
     if (error !== undefined)
       report(error.clause, `leader ${own.id} is wrong about ${error.about} of server ${learner.id}`)
-    if (isNewEpoch && learner.isCounted && (connection?.info?.acceptedEpoch ?? 0) >= phase.epoch)
+    const { isCounted, stage } = learner
+    if (isNewEpoch && isCounted && stage.kind === 'Registered' && stage.acceptedEpoch >= phase.epoch)
       report(
         'DISC-2',
         `leader ${own.id} chooses epoch ${phase.epoch}, which is not above the promise of server ${learner.id}`,
@@ -57,13 +59,13 @@ const NOT_CONNECTED: RecordError = { clause: 'BCAST-8', about: 'the connection' 
 /** Compares a leader's record of a learner with the messages on its current connection. */
 const findError = (
   { stage, isCounted, isObserver }: Learner,
-  { info, lastZxid, isNewPromise, syncedAtMs, acknowledged }: LearnerConnection,
+  { info, isLowered, lastZxid, isNewPromise, syncedAtMs, acknowledged }: LearnerConnection,
   isVoting: boolean,
 ): RecordError | undefined => {
   if ((stage.kind === 'Connected') !== (info === undefined)) return { clause: 'DISC-1', about: 'the registration' }
   if (isObserver !== (info?.role === 'observer') || isCounted !== (info?.role === 'participant' && isVoting))
     return { clause: 'OBS-1', about: 'the role' }
-  if ('acceptedEpoch' in stage && stage.acceptedEpoch !== info?.acceptedEpoch)
+  if ('acceptedEpoch' in stage && stage.acceptedEpoch !== info?.acceptedEpoch && isLowered !== true)
     return { clause: 'DISC-2', about: 'the earlier promise' }
   const awaitsPromise = stage.kind === 'Connected' || stage.kind === 'Registered' || stage.kind === 'Offered'
   if (awaitsPromise !== (lastZxid === undefined)) return { clause: 'DISC-5', about: 'the promise' }

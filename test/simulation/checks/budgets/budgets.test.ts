@@ -8,13 +8,7 @@ import { makeExecutor } from '../../../../simulation/fuzzing/execute.js'
 import { budgetsOf } from '../../../../simulation/checks/budgets/budgets.js'
 import type { Command } from '../../../../simulation/world/command.js'
 import type { WorldOptions } from '../../../../simulation/world/options.js'
-import {
-  ignoreEvents,
-  rewriteConfig,
-  rewriteEffects,
-  rewriteSteps,
-  withPremises,
-} from '../../../../simulation/bugs/fault.js'
+import { rewriteConfig, rewriteEffects, rewriteSteps, withPremises } from '../../../../simulation/bugs/fault.js'
 import { rules } from '../../../../src/core/rules.js'
 import * as Zxids from '../../../../src/core/zxid.js'
 import type { ServerConfig } from '../../../../src/server/config.js'
@@ -52,7 +46,16 @@ const withoutWindow = configured((config) => ({
   ...config,
   core: { ...config.core, limits: { ...config.core.limits, committedWindow: 0 } },
 }))
-const neverRejoins = ignoreEvents((_, event) => event.kind === 'Notified' && event.notification.state === 'LEADING')
+const neverRejoins = rewriteEffects((effect) =>
+  effect.kind === 'Notify' && effect.notification.state === 'LEADING'
+    ? [{ ...effect, notification: { ...effect.notification, state: 'FOLLOWING' } }]
+    : [effect],
+)
+const impatientFollower = configured((config) =>
+  config.core.self === LEADER
+    ? config
+    : { ...config, core: { ...config.core, timing: { ...config.core.timing, syncLimit: 2 } } },
+)
 
 const retriesForever = rewriteSteps((_before, _event, step) => {
   const { peer } = step.server
@@ -91,7 +94,7 @@ const faults: readonly (readonly [name: string, clause: string, FuzzTarget, read
     { rules: withPremises({ 'BCAST-8.quorum': () => true }) },
     isolate(LEADER, 4000),
   ],
-  ['an early timeout', 'LIVE-4', timed({ syncLimit: 2 }), isolate(2, 1500)],
+  ['an early timeout', 'LIVE-4', impatientFollower, isolate(2, 1500)],
   ['a late timeout', 'LIVE-3', timed({ syncLimit: 8 }), isolate(2, 3000)],
   ['missing heartbeats', 'LIVE-3', neverSending('PING'), []],
   ['a lost response', 'LIVE-4', neverSending('SYNC'), [sync]],
