@@ -137,7 +137,8 @@ export class WatchRegistry {
       {
         deliver: (outcome) => {
           // Retry an unacknowledged removal, because the client restores the watch when it reconnects.
-          if (isInterrupted(outcome)) this.orphans.add(path)
+          const isThrottled = outcome.kind === 'Answered' && outcome.reply.error === errorCode.THROTTLEDOP
+          if (isInterrupted(outcome) || isThrottled) this.orphans.add(path)
           this.sweep(path)
         },
       },

@@ -92,6 +92,15 @@ describe('an unused watch is removed from the server', () => {
     expect(script.ops).toEqual([])
   })
 
+  it('again if the server throttles the removal', async () => {
+    const [script, stop] = [await connected(), new AbortController()]
+    track(script.client.get('/a', { watch: vi.fn(), signal: stop.signal }))
+    await script.respond(DATA)
+    stop.abort()
+    await script.respond('THROTTLEDOP')
+    expect(script.requests).toEqual([REMOVAL])
+  })
+
   it.each(['fires', 'is removed'])('only after the last other watcher of the path %s', async (end) => {
     const [script, stop] = [await connected(), new AbortController()]
     track(
