@@ -27,6 +27,9 @@ const TESTING_EDGE =
 /** The simulated host, which runs src/shell. */
 const SIMULATED_HOST = '^simulation/host/'
 
+/** The fuzzer's use of the recipes that outlive a session. */
+const SERVICES = '^simulation/host/clients/recipes/services\\.ts$'
+
 /** The simulated clock, which replaces Node's timers. */
 const SIMULATED_TIME = '^simulation/host/system/simulated-time\\.ts$'
 
@@ -226,8 +229,16 @@ module.exports = {
       name: 'node-host-is-injected',
       severity: 'error',
       comment: 'This code must also run on the simulated host. Take a Host as an argument instead.',
-      from: { path: [EFFECTFUL, SIMULATED_HOST], pathNot: NODE },
+      from: { path: [EFFECTFUL, SIMULATED_HOST], pathNot: [NODE, SERVICES] },
       to: { path: NODE },
+    },
+    {
+      name: 'services-on-simulated-time',
+      severity: 'error',
+      comment:
+        'Of the code for Node, only register and runInSessions run here, because they use nothing but its clock.',
+      from: { path: SERVICES },
+      to: { path: NODE, pathNot: '^src/client/node/(registration|sessions)\\.ts$' },
     },
     {
       name: 'shell-without-the-system',

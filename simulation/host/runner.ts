@@ -15,6 +15,7 @@ import type { MemberOperator } from './operator/member-operator.js'
 import { awaitJoin, canReconfigure, intervene, reconfigure, setTimeouts, stop } from './operator/operator.js'
 import { checkNewPasswords } from './checks/passwords.js'
 import { completeMembers, findWrongFiles, recoveryLimitMs, serversThatMustServe } from './ensemble/promises.js'
+import { runRecipes } from './clients/recipes/burst.js'
 import { Roaming } from './clients/roaming.js'
 import { reportUnless } from './ensemble/run-log.js'
 import { DataCommands } from './operator/data-commands.js'
@@ -90,6 +91,8 @@ export class Runner {
     await checkCounters(ensemble, this.network, ensemble.members())
     await this.checkDisks()
     await checkBackgroundTasks(ensemble)
+    const { recipes } = ensemble.schedule
+    if (recipes !== undefined) await runRecipes(ensemble, this.network, recipes)
   }
 
   /** Installs and starts the members. A declaration lets a majority start, but only without reconfiguration. */

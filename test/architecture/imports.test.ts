@@ -127,6 +127,11 @@ describe('import rules', () => {
       ['shell-without-the-system', 'src/storage/files.ts', "import 'node:fs'"],
       ['node-host-is-injected', 'src/shell/p31.ts', "import './node/host.js'"],
       ['node-host-is-injected', 'simulation/host/p32.ts', "import '../../src/shell/node/host.js'"],
+      [
+        'services-on-simulated-time',
+        'simulation/host/clients/recipes/services.ts',
+        "import '../../../../src/shell/node/host.js'",
+      ],
       ['shell-without-the-system', 'src/shell/p33.ts', "import 'node:fs'"],
       ['shell-without-the-system', 'src/shell/p34.ts', "import 'node:stream/promises'"],
       ['pure-code-with-pure-packages', 'src/shell/p35.ts', "import 'pino'"],

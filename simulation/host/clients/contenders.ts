@@ -14,6 +14,7 @@ import type { Network } from '../../../src/host/host.js'
 import { showAddress } from '../../../src/transport/address.js'
 import { inTurn, pick, shuffle } from '../../world/random.js'
 import { askingFor, RECONNECT_DELAY_MS } from './clients.js'
+import { findOverlap } from './recipes/locks.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
 import { lockTimeoutsMsOf, longestLockTimeoutMsOf, PORTS } from '../ensemble/installation.js'
 import { recoveryLimitMs } from '../ensemble/promises.js'
@@ -118,13 +119,9 @@ export class Contenders {
   }
 
   private checkGrant(lock: Lock): void {
-    const { holder, ensemble } = this
+    const overlap = this.holder && findOverlap(this.holder, lock)
     this.holder = lock
-    if (holder === undefined) return
-    if (!holder.signal.aborted)
-      ensemble.log.report('TWO-HOLDERS', `${lock.path} is granted before the signal of ${holder.path} has fired`)
-    if (lock.token <= holder.token)
-      ensemble.log.report('TWO-HOLDERS', `${lock.path} has the token ${lock.token}, after the token ${holder.token}`)
+    if (overlap !== undefined) this.ensemble.log.report('TWO-HOLDERS', overlap)
   }
 
   /** Until the call ends, checks that it waits only for another contender. With `timeoutMs: 0`, it must not wait at all. */

@@ -16,6 +16,7 @@ import {
   MEMBER_ACTIONS,
   type MemberTask,
   MOMENTS,
+  RECIPES,
   type Repetition,
   RUNBOOK_STEPS,
 } from './schedule.js'
@@ -167,5 +168,7 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   limits: optional(smallLimits),
   commands: arrayOf(hostCommand, 'a list of commands'),
   final: optional(finalConditions),
+  recipes: optional(listOf(oneOf(...RECIPES), 'recipes')),
+  losesResponses: flag,
   fingerprint: optional(number),
 })

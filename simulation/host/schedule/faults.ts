@@ -89,6 +89,7 @@ export const faultsIn = (schedule: HostSchedule): readonly AnyFault[] => [
   ...new Set([
     ...schedule.commands.flatMap(faultsOf),
     ...when(schedule.hasLocks, 'shortSession'),
+    ...when(schedule.losesResponses, 'drop'),
     ...when(schedule.slowDiskOf, 'steadySlowDisk'),
     ...when(schedule.firstCut, 'crash'),
     ...when(schedule.tearsSectors, 'tornSectors'),

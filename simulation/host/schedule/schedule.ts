@@ -53,9 +53,18 @@ export interface HostSchedule {
   readonly commands: readonly HostCommand[]
   /** Adds the final phase. Half of the generated schedules have it. */
   readonly final?: FinalConditions
+  /** At the end, competing applications use these parts of the public client. */
+  readonly recipes?: readonly Recipe[]
+  /** Faults strike the requests of those applications. */
+  readonly losesResponses?: true
   /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
   readonly fingerprint?: number
 }
+
+/** A `service` uses `register` and `runInSessions`. */
+export const RECIPES = ['lock', 'update', 'watch', 'follow', 'cache', 'service'] as const
+
+export type Recipe = (typeof RECIPES)[number]
 
 /** The conditions of the final phase, which follows the commands. The servers must make progress under all of them. */
 export interface FinalConditions {

@@ -192,6 +192,8 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     final?.hasNarrowLinks && 'the final phase fills narrow links with writes',
     final?.lacksDns && 'DNS fails during the final failover',
     final?.stop && `the final phase stops the leader with ${final.stop === 'signal' ? 'SIGTERM' : 'a power cut'}`,
+    schedule.recipes && `at the end, applications use the client's ${schedule.recipes.join(', ')}`,
+    schedule.losesResponses && 'their requests and responses get delayed or lost',
     ...Object.entries(schedule.limits ?? {}).map(([name, value]) => `the limit ${name} is ${value}`),
   ].filter((line) => typeof line === 'string')
 }

@@ -1,0 +1,155 @@
+/** Applications wait for a lock, try it, give up, lose it and delete each other's nodes. */
+import { isRight } from 'fp-ts/lib/Either.js'
+import { isError, type Lock } from '../../../../src/client/api/index.js'
+import { pick } from '../../../world/random.js'
+import { type Application, CLEANUP_MS } from './application.js'
+import type { Exercise, Problem } from './exercise.js'
+import type { Stage } from './stage.js'
+import type { Instant } from './tree-history.js'
+
+const ROOT = '/queue'
+const SEQUENCE_DIGITS = 10
+
+/** Describes how a grant overlaps with an earlier one, or fails to fence it. */
+export const findOverlap = (earlier: Lock, later: Lock): string | undefined => {
+  if (!earlier.signal.aborted) return `${later.path} is granted before the signal of ${earlier.path} has fired`
+  return later.token > earlier.token
+    ? undefined
+    : `${later.path} has the token ${later.token}, after the token ${earlier.token}`
+}
+
+export class Locks implements Exercise {
+  private readonly applications = new Set<Application>()
+  private readonly grants = new Map<string, readonly Lock[]>()
+  /** The nodes that another application has tried to delete. Their holders lose the guarantee. */
+  private readonly deposed = new Set<string>()
+
+  constructor(private readonly stage: Stage) {}
+
+  /** Each round has a new path, so that the contenders also race to create it. */
+  async play(application: Application, round: number): Promise<void> {
+    const { stage } = this
+    const path = `${ROOT}/job${round}`
+    this.applications.add(application)
+    const takeTurns = async (): Promise<void> => {
+      await this.takeTurn(application, path, 'wait')
+      if (stage.oneIn(2)) await this.takeTurn(application, path, 'try')
+    }
+    const takeTwoAtOnce = () => Promise.all([1, 2].map(() => this.takeTurn(application, path, 'wait')))
+    await Promise.all([
+      stage.oneIn(5) ? takeTwoAtOnce() : takeTurns(),
+      stage.oneIn(5) && this.depose(application, path),
+    ])
+  }
+
+  findProblem(): Problem | undefined {
+    const { history } = this.stage
+    for (const { client, hasEnded, name } of this.applications) {
+      const orphan = history.subtree(ROOT).find((path) => history.stat(path)?.ephemeralOwner === client.sessionId)
+      if (orphan !== undefined && !hasEnded)
+        return { clause: 'STUCK-LOCK', what: `${name} has given up or released its lock, but keeps ${orphan}` }
+    }
+    return undefined
+  }
+
+  private async takeTurn(application: Application, path: string, how: 'wait' | 'try'): Promise<void> {
+    const { acl, history, log } = this.stage
+    const { client } = application
+    const start = history.now
+    const call = {
+      name: `lock(${path})`,
+      kind: 'recipe',
+      graceMs: CLEANUP_MS,
+      codes: how === 'try' ? ['LOCKBUSY' as const] : [],
+    } as const
+    const result = await application.call(call, (options) =>
+      client.lock(path, { ...options, acl, ...(how === 'try' && { timeoutMs: 0 }) }),
+    )
+    if (isRight(result)) {
+      this.checkGrant(application, path, result.right, start)
+      return this.hold(application, result.right)
+    }
+    if (result.left.code !== 'LOCKBUSY') return
+    log.reach('a contender tries a busy lock')
+    const isRival = (node: string, at: Instant): boolean => history.stat(node, at)?.ephemeralOwner !== client.sessionId
+    if (history.find(start, (at) => this.queueAt(path, at).some((node) => isRival(node, at))) === undefined)
+      application.report('STUCK-LOCK', `${path} is reported busy, although no other session has contended for it`)
+  }
+
+  private checkGrant(application: Application, path: string, lock: Lock, start: Instant): void {
+    const { history, isProtected } = this.stage
+    const at = history.find(start, (each) => this.queueAt(path, each)[0] === lock.path)
+    const stat = at === undefined ? undefined : history.stat(lock.path, at)
+    if (stat?.ephemeralOwner !== application.client.sessionId || stat.czxid !== lock.token)
+      return application.report('TWO-HOLDERS', `${lock.path} with the token ${lock.token} has never led the queue`)
+    if (isProtected && [ROOT, path, lock.path].some((each) => history.node(each, at)?.acl[0]?.id.scheme !== 'digest'))
+      application.report('CLIENT-CALL', `${lock.path} or one of its parents lacks the requested ACL`)
+    const earlier = this.grants.get(path) ?? []
+    this.grants.set(path, [...earlier, lock])
+    for (const each of this.deposed.has(lock.path) ? [] : earlier) {
+      const overlap = this.deposed.has(each.path) ? undefined : findOverlap(each, lock)
+      if (overlap !== undefined) application.report('TWO-HOLDERS', overlap)
+    }
+  }
+
+  /** Works under the lock, perhaps through a fault, and checks that the signal fires exactly if the lock is at risk. */
+  private async hold(application: Application, lock: Lock): Promise<void> {
+    const { stage } = this
+    const { history, loop } = stage
+    const { client, interruptions, tap } = application
+    const isGone = (): boolean => history.node(lock.path) === undefined
+    if (stage.oneIn(3) && stage.takeOutage()) await application.isolate()
+    else if (stage.aim.strikes('holder')) tap.dropConnection()
+    await (stage.oneIn(4) ? loop.sleep(300) : stage.pause())
+    if (isGone())
+      await application.call({ name: `the signal of ${lock.path}`, kind: 'recipe', options: {} }, () =>
+        fired(lock.signal),
+      )
+    const isLost = application.interruptions > interruptions || application.isClosing
+    const { aborted } = lock.signal
+    const reason: unknown = lock.signal.reason
+    if (aborted) stage.log.reach('a holder loses its lock')
+    if (isLost && !aborted) application.report('TWO-HOLDERS', `the signal of ${lock.path} ignores a lost connection`)
+    if (aborted && !(isError(reason, 'NONODE') ? isGone() : isLost))
+      application.report('CLIENT-CALL', `the signal of ${lock.path} fires without a cause: ${String(reason)}`)
+    if (isGone() && history.isAlive(client.sessionId) && !this.deposed.has(lock.path))
+      application.report('TWO-HOLDERS', `${lock.path} is deleted before its release`)
+    await this.release(application, lock)
+  }
+
+  private async release(application: Application, lock: Lock): Promise<void> {
+    const { history, loop } = this.stage
+    const { client, interruptions } = application
+    const [startMs, limitMs] = [loop.nowMs, client.state === 'connected' ? CLEANUP_MS : 0]
+    const released = lock.release()
+    if (!lock.signal.aborted) application.report('TWO-HOLDERS', `the release of ${lock.path} does not fire its signal`)
+    await application.within(limitMs, 'STUCK-LOCK', `the release of ${lock.path}`, released)
+    const mayContinue =
+      application.interruptions > interruptions || application.hasEnded || loop.nowMs + 1 >= startMs + limitMs
+    if (!mayContinue && history.node(lock.path) !== undefined)
+      application.report('STUCK-LOCK', `the release of ${lock.path} returns before the node is deleted`)
+  }
+
+  /** Deletes the node of the holder or of a waiter, as an operator might. */
+  private async depose(application: Application, path: string): Promise<void> {
+    const { history, loop, random } = this.stage
+    await loop.waitFor(() => this.queueAt(path, history.now).length > 1, 1000)
+    const [first, ...others] = this.queueAt(path, history.now)
+    if (first === undefined) return
+    const node = pick(random, [first, ...others])
+    this.deposed.add(node)
+    const call = { name: `delete(${node})`, kind: 'request', codes: ['NONODE'] } as const
+    await application.call(call, (options) => application.client.delete(node, options))
+  }
+
+  /** Returns the paths of the contenders' nodes, in the order of their creation. */
+  private queueAt(path: string, at: Instant): readonly string[] {
+    const sequenceOf = (name: string): number => Number(name.slice(-SEQUENCE_DIGITS))
+    const names = this.stage.history.children(path, at)
+    return names.toSorted((one, other) => sequenceOf(one) - sequenceOf(other)).map((name) => `${path}/${name}`)
+  }
+}
+
+/** Resolves once the signal has fired. */
+export const fired = (signal: AbortSignal): Promise<unknown> =>
+  signal.aborted ? Promise.resolve() : new Promise((resolve) => signal.addEventListener('abort', resolve))
