@@ -132,9 +132,9 @@ export const read = (tree: Tree, context: Context, request: Read): Result => {
     case 'getData':
       return { error: 'OK', data: visible.data, stat }
     case 'getChildren':
-      return { error: 'OK', children: [...tree.childrenOf(path)].sort() }
+      return { error: 'OK', children: tree.childrenOf(path).keys().sort() }
     case 'getChildren2':
-      return { error: 'OK', children: [...tree.childrenOf(path)].sort(), stat }
+      return { error: 'OK', children: tree.childrenOf(path).keys().sort(), stat }
   }
 }
 

@@ -2,6 +2,7 @@
 import { ZERO } from '../../src/core/zxid.js'
 import type { Acl } from '../../src/service/acl.js'
 import type { SessionId } from '../../src/service/session.js'
+import { TextMap, TextSet } from '../../src/service/text-map.js'
 import type { NodeStat } from './result.js'
 import { showAcl } from './result.js'
 
@@ -27,7 +28,7 @@ export interface Tree {
   /** Stores a node, or deletes it if `node` is undefined. */
   readonly set: (path: string, node: Node | undefined) => void
   /** Returns the names of the node's children. */
-  readonly childrenOf: (path: string) => ReadonlySet<string>
+  readonly childrenOf: (path: string) => Pick<TextSet, 'size' | 'keys'>
   /** Returns the usage of the node and all its descendants. */
   readonly usageOf: (path: string) => Usage
   readonly ownedBy: (session: SessionId) => readonly string[]
@@ -70,7 +71,7 @@ export const BLANK: Node = {
   isReapable: false,
 }
 
-const NONE: ReadonlySet<string> = new Set()
+const NONE = new TextSet()
 
 const NO_USAGE: Usage = { count: 0, bytes: 0 }
 
@@ -81,20 +82,20 @@ interface Slot {
   readonly parent: Slot | undefined
   /** The slot stays after its node is deleted. */
   node: Node | undefined
-  children: Set<string> | undefined
+  children: TextSet | undefined
   usage: Usage
 }
 
 /** The ephemeral nodes of one session, and the sum of their `pathBytes`. */
 interface Owned {
-  readonly paths: Set<string>
+  readonly paths: TextSet
   bytes: number
 }
 
 /** Creates a tree that contains only the root and the `/zookeeper` subtree. */
 export const makeTree = (): Tree => {
   const log: UndoLog = []
-  const slots = new Map<string, Slot>()
+  const slots = new TextMap<Slot>()
   const owned = new Map<SessionId, Owned>()
   const changed = new Set<Slot>()
   const addSlot = (path: string): Slot => {
@@ -114,7 +115,7 @@ export const makeTree = (): Tree => {
   for (const path of SYSTEM_PATHS)
     change(slotAt(path), path === '/zookeeper/config' ? { ...BLANK, acl: READ_ONLY } : BLANK)
   return {
-    paths: () => [...slots.values()].flatMap(({ node, path }) => (node === undefined ? [] : path)),
+    paths: () => slots.entries().flatMap(([path, { node }]) => (node === undefined ? [] : path)),
     get: (path) => slots.get(path)?.node,
     set: (path, node) => {
       const slot = slotAt(path)
@@ -124,7 +125,7 @@ export const makeTree = (): Tree => {
     },
     childrenOf: (path) => slots.get(path)?.children ?? NONE,
     usageOf: (path) => slots.get(path)?.usage ?? NO_USAGE,
-    ownedBy: (session) => [...(owned.get(session)?.paths ?? [])],
+    ownedBy: (session) => owned.get(session)?.paths.keys() ?? [],
     ownedBytes: (session) => owned.get(session)?.bytes ?? 0,
     digest: makeDigest(changed),
     log,
@@ -136,7 +137,7 @@ const updateOwners = (owned: Map<SessionId, Owned>, { node: before, path }: Slot
   const former = before && owned.get(before.ephemeralOwner)
   if (former?.paths.delete(path) === true) former.bytes -= pathBytes(path)
   if (after === undefined || after.ephemeralOwner === NO_OWNER) return
-  const { paths, bytes } = owned.get(after.ephemeralOwner) ?? { paths: new Set(), bytes: 0 }
+  const { paths, bytes } = owned.get(after.ephemeralOwner) ?? { paths: new TextSet(), bytes: 0 }
   owned.set(after.ephemeralOwner, { paths: paths.add(path), bytes: bytes + pathBytes(path) })
 }
 
@@ -145,7 +146,7 @@ const updateAncestors = (slot: Slot, after: Node | undefined): void => {
   const { node: before, parent, path } = slot
   const addedNodes = Number(after !== undefined) - Number(before !== undefined)
   const addedBytes = lengthOf(after?.data) - lengthOf(before?.data)
-  if (parent !== undefined && addedNodes > 0) (parent.children ??= new Set()).add(nameOf(path))
+  if (parent !== undefined && addedNodes > 0) (parent.children ??= new TextSet()).add(nameOf(path))
   if (addedNodes < 0) parent?.children?.delete(nameOf(path))
   if (addedNodes === 0 && addedBytes === 0) return
   for (let at: Slot | undefined = slot; at !== undefined; at = at.parent)

@@ -28,7 +28,7 @@ it('has the totals of a recount after any changes and undos', async () => {
         const bytes = sum(paths.map((path) => lengthOf(tree.get(path)?.data)))
         expect(tree.usageOf(root)).toEqual({ count: paths.length, bytes })
         const children = paths.filter((path) => path !== root && parentOf(path) === root)
-        expect(tree.childrenOf(root)).toEqual(new Set(children.map((path) => path.split('/').at(-1))))
+        expect(new Set(tree.childrenOf(root).keys())).toEqual(new Set(children.map((path) => path.split('/').at(-1))))
       }
       for (const session of [1n, 2n]) {
         const owned = PATHS.filter((path) => tree.get(path)?.ephemeralOwner === session)
