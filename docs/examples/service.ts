@@ -7,6 +7,8 @@ export interface Application {
   readonly configure: (members: readonly string[], limit: number) => void
   /** Does the leader's work until the signal fires. Send the fencing token with each write. */
   readonly lead: (token: bigint, signal: AbortSignal) => Promise<void>
+  /** Logs each failure that the service survives, such as an outage or a wrong certificate. */
+  readonly onRetry?: (error: unknown) => void
 }
 
 /** Runs until `shutdown` aborts. If that happens before the instance is registered, it rejects with ABORTED. */
@@ -29,10 +31,11 @@ export const serve = async (hosts: string, name: string, app: Application, shutd
     await app.lead(lock.token, AbortSignal.any([lock.signal, signal]))
   }
 
-  await using registration = await register(open, `/service/members/${name}`, '', { signal: shutdown })
+  const { onRetry } = app
+  await using registration = await register(open, `/service/members/${name}`, '', { signal: shutdown, onRetry })
   // If one loop fails, the registration is released, and its signal stops the other loop.
-  const signal = AbortSignal.any([shutdown, registration.signal])
-  await Promise.all([runInSessions(open, observe, { signal }), runInSessions(open, compete, { signal })])
+  const options = { signal: AbortSignal.any([shutdown, registration.signal]), onRetry }
+  await Promise.all([runInSessions(open, observe, options), runInSessions(open, compete, options)])
 }
 
 /** Raises the setting by one, and returns its new value. After the outcome `unknown`, it may have been raised. */

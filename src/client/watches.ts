@@ -4,6 +4,7 @@ import { errorCode } from '../service/error.js'
 import { watchedParentOf } from '../service/path.js'
 import type { SetWatches } from '../service/request.js'
 import type { Reply, WatchEventType } from '../service/response.js'
+import { TextMap, TextSet } from '../service/text-map.js'
 import { utf8Length } from '../service/utf8.js'
 import { kindOfMode, kindsOfType } from '../service/watcher-type.js'
 import type { ClientOperation } from './protocol.js'
@@ -81,10 +82,13 @@ const MAX_REQUEST_BYTES = 128 * 1024
 
 /** A set of watchers per kind and path. Paths include the chroot. */
 export class WatchTable<A> {
-  private readonly watchers = byKind(() => new Map<string, Set<A>>())
+  private readonly watchers = byKind(() => new TextMap<Set<A>>())
+  /** No recursive watch has had a longer path. An event of a deep node need not look up its longer ancestors. */
+  private longestRecursive = 0
 
   /** Adds a watcher. Adding the same watcher again has no effect. */
   add(kind: WatcherKind, path: string, watcher: A): void {
+    if (kind === 'recursive') this.longestRecursive = Math.max(this.longestRecursive, path.length)
     const known = this.watchers[kind].get(path)
     if (known === undefined) this.watchers[kind].set(path, new Set([watcher]))
     else known.add(watcher)
@@ -122,12 +126,14 @@ export class WatchTable<A> {
     if (type === 'Reconnected') collect('recursive', path)
     // Recursive watchers receive events for each child instead of NodeChildrenChanged.
     else if (type !== 'NodeChildrenChanged' && type !== 'SessionEnded' && this.watchers.recursive.size > 0)
-      for (const each of withAncestors(path)) collect('recursive', each)
+      for (const each of withAncestors(path)) if (each.length <= this.longestRecursive) collect('recursive', each)
     return [...triggered]
   }
 
   paths(kinds: readonly WatcherKind[] = ALL): readonly string[] {
-    return [...new Set(kinds.flatMap((kind) => [...this.watchers[kind].keys()]))]
+    const paths = new TextSet()
+    for (const kind of kinds) for (const path of this.watchers[kind].keys()) paths.add(path)
+    return paths.keys()
   }
 
   /** Returns the requests that restore all watches. The client has received all events up to `since`. */
@@ -153,7 +159,8 @@ export class WatchTable<A> {
     return requests
   }
 
-  private at(kind: WatcherKind, path: string): readonly A[] {
+  /** Returns the watchers of one kind on exactly this path. */
+  at(kind: WatcherKind, path: string): readonly A[] {
     return [...(this.watchers[kind].get(path) ?? [])]
   }
 }

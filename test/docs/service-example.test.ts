@@ -68,7 +68,8 @@ const simulate = ({ serve, raiseLimit, patch }: ReturnType<typeof load>, { seed,
       const term = Symbol(name)
       for (;;) {
         steps.push({ token, term, atMs: ensemble.nowMs() })
-        await setTimeout(STEP_MS, undefined, { signal })
+        // Like axios, this leader reports an abort with an error of its own.
+        await setTimeout(STEP_MS, undefined, { signal }).catch(() => Promise.reject(new Error('canceled')))
       }
     },
   })
@@ -94,7 +95,9 @@ const simulate = ({ serve, raiseLimit, patch }: ReturnType<typeof load>, { seed,
     const end = { tree: ensemble.tree(), views: new Map(views), steps: [...steps], lastSteps, raises }
     shutdown.abort()
     await Promise.all(instances)
-    return { ...end, faults: ensemble.faults().map(({ fault }) => fault.kind) }
+    const happened = ensemble.faults().map(({ fault }) => fault)
+    const hasOutage = happened.some((fault) => fault.kind === 'crashEnsemble' && fault.ms === 'twoSessions')
+    return { ...end, hasOutage, faults: happened.map(({ kind }) => kind) }
   })
 }
 
@@ -120,12 +123,21 @@ const failuresOf = ({ tree, views, steps, lastSteps, raises }: End): readonly st
 
 it('keeps its members, its setting and one leader under random faults', { tags: 'gate' }, async () => {
   const service = load({})
-  const classify = cover({ hasCrash: 20, hasPause: 20, hasNewLeader: 20, hasUnknown: 5 })
-  const property = fc.property(arbitraries(fc).scenario(), async (scenario) => {
+  const classify = cover({
+    hasCrash: 20,
+    hasPause: 20,
+    hasNewLeader: 20,
+    hasUnknown: 5,
+    hasDeletion: 20,
+    hasOutage: 20,
+  })
+  const property = fc.property(arbitraries(fc).scenario({ hasOperator: true }), async (scenario) => {
     const end = await simulate(service, scenario)
     classify({
       hasCrash: end.faults.includes('crashProcess'),
       hasPause: end.faults.includes('pauseProcess'),
+      hasDeletion: end.faults.includes('deleteLock'),
+      hasOutage: end.hasOutage,
       hasNewLeader: end.steps[0]?.token !== end.steps.at(-1)?.token,
       hasUnknown: end.raises.includes('unknown'),
     })
@@ -141,6 +153,24 @@ it('configures the application once at the start, and not once per node', () => 
   return ensemble.run(async () => {
     await load({}).serve(ensemble.connectString, 'a', application, AbortSignal.timeout(3000))
     expect(views).toEqual([['a']])
+  })
+})
+
+it('shows every instance in every view after an outage of all servers', { tags: 'gate' }, () => {
+  const ensemble = createEnsemble({ sessionTimeoutMs: 10_000 })
+  const views: string[] = []
+  const application: Application = {
+    configure: (members) => views.push(members.join()),
+    lead: (_, signal) => setTimeout(1e9, undefined, { signal }),
+  }
+  return ensemble.run(async () => {
+    const [{ serve }, shutdown] = [load({}), AbortSignal.timeout(80_000)]
+    const instances = INSTANCES.map((name) => serve(ensemble.connectString, name, application, shutdown))
+    await ensemble.sleep(3000)
+    views.length = 0
+    await ensemble.inject({ kind: 'crashEnsemble', ms: 30_000 })
+    await Promise.all(instances)
+    expect(views).toEqual(INSTANCES.map(() => INSTANCES.join()))
   })
 })
 

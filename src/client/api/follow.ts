@@ -1,5 +1,6 @@
 /** `Client.follow`: reads a node again whenever its watch fires. */
 import { isError, ZooKeeperError } from '../error.js'
+import type { WatchedEvent, Watcher } from '../watches.js'
 import type { Client, NodeContent, ReadOptions } from './client.js'
 import type { RequestOptions } from './options.js'
 import type { ApplicationSession } from './application-session.js'
@@ -14,12 +15,21 @@ export const RETRY_MS = 100
 /** Returns whether a later attempt of the failed request can succeed in the same session. */
 export const isTransient = (error: unknown): boolean => isError(error, 'CONNECTIONLOSS', 'SESSIONMOVED', 'THROTTLEDOP')
 
-/** Returns the generator for `Client.follow`. The generator acquires no resources until `next` is first called. */
-export const follow = (client: Client, session: ApplicationSession, values: Parameters<Client['follow']>): Nodes => {
+/**
+ * Returns the generator for `Client.follow`. The generator acquires no resources until `next` is first called.
+ *
+ * @param onEvent receives each watch event at once, before the read that it causes
+ */
+export const follow = (
+  client: Client,
+  session: ApplicationSession,
+  values: Parameters<Client['follow']>,
+  onEvent?: Watcher,
+): Nodes => {
   let loop: FollowLoop | undefined
   const nodes = (async function* (): Nodes {
     const [path, options = {}] = validate('follow', values)
-    loop = new FollowLoop(client, session, path, options)
+    loop = new FollowLoop(client, session, path, options, onEvent)
     yield* loop.run()
   })()
   return stoppable(nodes, () => loop?.stop())
@@ -54,6 +64,7 @@ class FollowLoop {
     private readonly session: ApplicationSession,
     private readonly path: string,
     private readonly options: RequestOptions,
+    private readonly onEvent?: Watcher,
   ) {}
 
   /**
@@ -102,7 +113,8 @@ class FollowLoop {
   }
 
   /** Marks the last read as stale and wakes the loop. It is also the loop's watcher. */
-  private readonly invalidate = (): void => {
+  private readonly invalidate = (event?: WatchedEvent): void => {
+    if (event !== undefined) this.onEvent?.(event)
     this.isStale = true
     this.wake?.()
   }

@@ -7,14 +7,14 @@ import { operation } from './operation.js'
 import type { RequestOptions } from './options.js'
 
 /** Repeats an action, after a pause, until it succeeds or fails for a reason that is not transient. */
-export const retry = async <A>(action: () => Promise<A>, wait: () => Promise<void>): Promise<A> => {
+export const retry = async <A>(action: () => Promise<A>, wait: (error: unknown) => Promise<void>): Promise<A> => {
   for (;;) {
     try {
       return await action()
     } catch (error) {
       if (!isTransient(error)) throw error
+      await wait(error)
     }
-    await wait()
   }
 }
 

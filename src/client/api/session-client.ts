@@ -38,6 +38,11 @@ export class SessionClient implements Client {
     private readonly requests = session.requests,
   ) {}
 
+  /** Returns the session for the recipes that receive a client. A test double has none. */
+  static sessionOf(client: Client): ApplicationSession | undefined {
+    return client instanceof SessionClient ? client.session : undefined
+  }
+
   get state(): ClientState {
     return this.session.state
   }
@@ -58,13 +63,23 @@ export class SessionClient implements Client {
   async create(...values: Parameters<Client['create']>): ReturnType<Client['create']> {
     const [path, data, options] = validate('create', values)
     const request = this.prepare(createRequest(path, data, options))
-    const body = await (options?.recursive ? this.createWithParents(request, options) : this.send(request, options))
+    const isRecursive = options?.recursive === true
+    if (isRecursive) requireCreate(request, path, `${UNUSABLE_ACL}, and omit recursive`)
+    const body = await (isRecursive ? this.createWithParents(request, options) : this.send(request, options)).catch(
+      (error: unknown) => {
+        throw !isRecursive && isError(error, 'NONODE')
+          ? new ZooKeeperError('NONODE', 'refused', { path, reason: MISSING_PARENT })
+          : error
+      },
+    )
     return this.session.clientPath(body?.op === 'create2' ? body.path : bodyOf(body, 'create').path)
   }
 
   async mkdirp(...values: Parameters<Client['mkdirp']>): ReturnType<Client['mkdirp']> {
     const [path, options] = validate('mkdirp', values)
-    await this.createIfMissing(this.prepare(createRequest(path, '', options)), options)
+    const request = this.prepare(createRequest(path, '', options))
+    requireCreate(request, path, UNUSABLE_ACL)
+    await this.createIfMissing(request, options)
   }
 
   async get(...values: Parameters<Client['get']>): ReturnType<Client['get']> {
@@ -228,14 +243,12 @@ export class SessionClient implements Client {
     options?: RequestOptions,
   ): Promise<ResponseBody | undefined> {
     const { path, acl } = request
-    if (!acl?.some(({ permissions }) => (permissions & permission.CREATE) !== 0))
-      throw new ZooKeeperError('BADARGUMENTS', 'unsent', { path: this.session.clientPath(path), reason: UNUSABLE_ACL })
     try {
       return await this.send(request, options)
     } catch (error) {
       const parent = parentOf(path) ?? ''
       if (!isError(error, 'NONODE') || parent === '') throw error
-      await this.createIfMissing(createRequest(parent, '', { acl }), options)
+      await this.createIfMissing(createRequest(parent, '', { acl: acl ?? undefined }), options)
       return this.send(request, options)
     }
   }
@@ -305,14 +318,19 @@ export class SessionClient implements Client {
     const { error, body } = await this.requests.send(request, options, complete)
     if (error === errorCode.OK || (request.op === 'exists' && error === errorCode.NONODE)) return body
     const path = 'path' in request ? this.session.clientPath(request.path ?? '') : undefined
-    const reason = error === errorCode.NONODE && request.op.startsWith('create') ? MISSING_PARENT : undefined
-    throw new ZooKeeperError(errorNameOf(error), 'refused', { path, reason })
+    throw new ZooKeeperError(errorNameOf(error), 'refused', { path })
   }
 }
 
 const MISSING_PARENT = 'the parent does not exist. Create it first, or pass { recursive: true } to client.create'
 const UNUSABLE_ACL =
-  'new parents would get this ACL, which does not grant CREATE. Create the parent with mkdirp and another ACL, and then call create without recursive'
+  'new parents would get this ACL, which does not grant CREATE. Create the parents first, with an ACL that does'
+
+/** Throws unless nodes with the request's ACL can be parents. */
+const requireCreate = ({ acl }: CreateOperation, path: string, reason: string): void => {
+  if (!acl?.some(({ permissions }) => (permissions & permission.CREATE) !== 0))
+    throw new ZooKeeperError('BADARGUMENTS', 'unsent', { path, reason })
+}
 
 type StoredContent = Pick<Variant<ResponseBody, 'op', 'getData'>, 'data' | 'stat'>
 

@@ -14,6 +14,8 @@ export interface Channel {
   readonly submit: (operation: ClientOperation, request: PendingRequest) => void
   /** Completes the request immediately if it has not been sent. */
   readonly withdraw: (request: PendingRequest) => void
+  /** Keeps resuming the session, however long no server responds. */
+  readonly retain: () => void
   readonly abandon: () => void
 }
 

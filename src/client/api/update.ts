@@ -109,6 +109,11 @@ export class Update<D extends Data> {
       if (isError(error, 'BADVERSION', 'NODEEXISTS')) return undefined
       // The node or its parent was deleted. The parent of a chroot is out of reach, so a retry would fail again.
       if (isError(error, 'NONODE') && this.path !== '/') return undefined
+      if (isError(error, 'NONODE'))
+        throw new ZooKeeperError('NONODE', 'refused', {
+          path: '/',
+          reason: 'the chroot does not exist. Create it with mkdirp',
+        })
       this.isInDoubt = isError(error) && error.outcome === 'unknown'
       if (!isTransient(error)) throw this.failure(error)
       await (this.isInDoubt ? this.resolveDoubt(error, isDisproved) : pause(this.session, this.stopped.signal))

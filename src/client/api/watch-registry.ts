@@ -1,5 +1,6 @@
 /** Tracks a session's watchers, and removes server-side watches that have no watcher. Paths include the chroot. */
 import { errorCode } from '../../service/error.js'
+import { TextMap, TextSet } from '../../service/text-map.js'
 import { watcherType } from '../../service/watcher-type.js'
 import type { ClientOperation } from '../protocol.js'
 import { isInterrupted } from '../protocol.js'
@@ -14,7 +15,7 @@ interface Subscriber {
   readonly watcher: Watcher
   readonly signal: AbortSignal | undefined
   /** The paths that the pair watches. The signal has a listener only while there are any. */
-  readonly paths: Set<string>
+  readonly paths: TextSet
   readonly onAbort: () => void
 }
 
@@ -24,15 +25,15 @@ const NO_SIGNAL = {}
 export class WatchRegistry {
   /** The callbacks of recipes, by watcher. If `removeWatches` removes such a watcher, the recipe sets its watch again. */
   readonly removalListeners = new WeakMap<Watcher, () => void>()
-  /** Called with the path of each new watch that replaces a recursive one on servers before ZooKeeper 3.9. */
-  readonly overlapListeners = new Set<(path: string) => void>()
+  /** Called at each new watch on their path, which replaces a recursive one on servers before ZooKeeper 3.9. */
+  readonly overlapListeners = new WatchTable<() => void>()
   private readonly watchers = new WatchTable<Subscriber>()
   /** One subscriber per signal and watcher, so that repeating a call, as polling does, takes no memory. */
   private readonly subscribers = new WeakMap<object, WeakMap<Watcher, Subscriber>>()
   /** The number of pending requests that may set a watch, by path. */
-  private readonly pending = new Map<string, number>()
+  private readonly pending = new TextMap<number>()
   /** Paths that the server may still watch, although the application no longer needs the watch. */
-  private readonly orphans = new Set<string>()
+  private readonly orphans = new TextSet()
 
   constructor(
     private readonly channel: Channel,
@@ -47,7 +48,7 @@ export class WatchRegistry {
       this.countPending(path, -1)
       const kind = reply && watchSetBy(request, reply)?.kind
       if (kind === 'data' || kind === 'exist' || kind === 'persistent')
-        for (const listener of this.overlapListeners) listener(path)
+        for (const listener of this.overlapListeners.at('recursive', path)) listener()
       // A cancelled request may still have set a watch. That watch is an orphan, which `sweep` removes from the server.
       if (kind !== undefined && (isCancelled || signal?.aborted === true)) this.orphans.add(path)
       else if (kind !== undefined) this.add(kind, path, this.subscriberOf(watcher, signal))
@@ -93,7 +94,7 @@ export class WatchRegistry {
   private subscriberOf(watcher: Watcher, signal: AbortSignal | undefined): Subscriber {
     const ofSignal = this.subscribers.get(signal ?? NO_SIGNAL) ?? new WeakMap<Watcher, Subscriber>()
     const onAbort = (): void => this.removeAll(subscriber)
-    const subscriber: Subscriber = ofSignal.get(watcher) ?? { watcher, signal, paths: new Set(), onAbort }
+    const subscriber: Subscriber = ofSignal.get(watcher) ?? { watcher, signal, paths: new TextSet(), onAbort }
     this.subscribers.set(signal ?? NO_SIGNAL, ofSignal.set(watcher, subscriber))
     return subscriber
   }
@@ -111,7 +112,7 @@ export class WatchRegistry {
   }
 
   private removeAll(subscriber: Subscriber): void {
-    for (const path of subscriber.paths) {
+    for (const path of subscriber.paths.keys()) {
       this.watchers.remove(ALL, path, subscriber)
       this.forget(subscriber, path)
       this.orphans.add(path)

@@ -14,15 +14,24 @@ import type { CreateOptions, Data } from '../requests.js'
 import { createRules } from '../requests.js'
 import { abortSignal, callback, checkArguments, optionsOf } from '../validation.js'
 import { nodeClock } from './node-clock.js'
+import { retainSession } from './retained-session.js'
 import type { OpenSession } from './sessions.js'
-import { runInSessions } from './sessions.js'
+import { guarded, runInSessions } from './sessions.js'
 
 /** The options of {@link register}. */
 export interface RegisterOptions {
-  /** Cancels the wait with ABORTED. It has no effect on a registration that the call has returned. */
+  /**
+   * Cancels the wait with ABORTED, whose `cause` is the last failure, or else the signal's reason. It has no effect on a
+   * registration that the call has returned.
+   */
   readonly signal?: AbortSignal | undefined
   /** The ACL of the node, and of missing parents. The registration needs READ on the node. */
   readonly acl?: CreateOptions['acl']
+  /**
+   * Receives each failure after which the registration continues: an error of `open`, a lost connection or session, or
+   * NODEEXISTS while another session owns the node. If it throws or rejects, the call emits a warning and continues.
+   */
+  readonly onRetry?: ((error: unknown) => void) | undefined
 }
 
 /** An ephemeral node that returns after the end of its session, and after a deletion. Always release it. */
@@ -47,13 +56,16 @@ const SIGNATURE = {
   open: callback,
   path: pathRule,
   data: dataRule,
-  options: optionsOf<RegisterOptions>({ signal: abortSignal, acl: createRules.acl }),
+  options: optionsOf<RegisterOptions>({ signal: abortSignal, acl: createRules.acl, onRetry: callback }),
 }
 
 /**
  * Creates an ephemeral node and its missing parents, and creates them again whenever the node is gone. Resolves once
  * the registration's own session owns the node. While any other session owns it, even the registration's former one,
- * the registration waits. It also waits through outages of any length.
+ * the registration waits.
+ *
+ * The registration keeps its session, and so its node, through an outage of any length. Meanwhile it keeps calling `open`,
+ * and moves to a new session once one shows that the node is gone.
  *
  * @param open must return a new client, because the registration closes it
  * @throws ZooKeeperError ABORTED, AUTHFAILED, NODEEXISTS if the path holds a node that is not ephemeral, BADARGUMENTS if
@@ -70,16 +82,29 @@ export const register = async (
   // Later sessions must not see the caller's changes to its bytes.
   const node = { path, data: data === null || typeof data === 'string' ? data : new Uint8Array(data), acl }
   const ended = new AbortController()
-  const cancel = (): void => ended.abort(new ZooKeeperError('ABORTED', 'unsent', { path, cause: signal?.reason }))
+  const cancel = (): void => ended.abort(new ZooKeeperError('ABORTED', 'unsent', { path }))
   signal?.addEventListener('abort', cancel)
   if (signal?.aborted === true) cancel()
   const { promise: owned, resolve: onOwned }: PromiseWithResolvers<void> = Promise.withResolvers()
-  const running = runInSessions(open, (client, stop) => keep(client, node, stop, onOwned), { signal: ended.signal })
+  let lastFailure: unknown
+  const onRetry = (error: unknown): void => {
+    if (!ended.signal.aborted) lastFailure = error
+    guarded(options.onRetry)(error)
+  }
+  const openNoting: OpenSession = (stop) =>
+    Promise.try(open, stop).catch((error: unknown) => {
+      // The abort can come before the first `connect` has timed out. Its error then names the last failed attempt.
+      if (isError(error, 'ABORTED') && error.reason !== undefined) lastFailure ??= error
+      throw error
+    })
+  const work = (client: Client, stop: AbortSignal): Promise<void> =>
+    retainSession({ client, path, open, onRetry }, stop, (signal) => keep(client, node, { signal, onRetry }, onOwned))
+  const running = runInSessions(openNoting, work, { signal: ended.signal, onRetry })
   await Promise.race([owned, running.catch((error: unknown) => ended.abort(error))])
   signal?.removeEventListener('abort', cancel)
   if (ended.signal.aborted) {
     await running
-    throw ended.signal.reason
+    throw new ZooKeeperError('ABORTED', 'unsent', { path, cause: lastFailure ?? signal?.reason })
   }
   const release = (): Promise<void> => {
     ended.abort(new ZooKeeperError('ABORTED', 'unsent', { path, reason: 'the registration was released' }))
@@ -93,27 +118,42 @@ interface RegisteredNode extends Pick<CreateOptions, 'acl'> {
   readonly data: Data
 }
 
-const pause = (): Promise<void> => new Promise((resolve) => nodeClock.setTimeout(resolve, RETRY_MS))
+/** The work of a registration in one session. */
+interface Run {
+  readonly signal: AbortSignal
+  readonly onRetry: (error: unknown) => void
+}
+
+/** Returns a function that reports a failure, and waits before the next attempt. */
+const pauseOf =
+  ({ onRetry }: Run) =>
+  (error: unknown): Promise<void> => {
+    onRetry(error)
+    return new Promise((resolve) => nodeClock.setTimeout(resolve, RETRY_MS))
+  }
 
 /** Creates the node whenever it is missing, until the session ends or the signal aborts. */
-const keep = async (client: Client, node: RegisteredNode, signal: AbortSignal, onOwned: () => void): Promise<void> => {
-  const { path } = node
+const keep = async (client: Client, node: RegisteredNode, run: Run, onOwned: () => void): Promise<void> => {
+  const [{ path }, { signal }] = [node, run]
   // A lagging server could still show a persistent node that was deleted before the call.
-  await retry(() => client.sync(path, { signal }), pause)
+  await retry(() => client.sync(path, { signal, timeoutMs: Infinity }), pauseOf(run))
   for await (const found of client.follow(path, { signal })) {
     // Only the owner that a read shows counts, so a create is safe to repeat, and its response does not matter.
-    if (found === undefined) await create(client, node, signal)
+    if (found === undefined) await create(client, node, run)
     else if (found.stat.ephemeralOwner === client.sessionId) onOwned()
     else if (found.stat.ephemeralOwner === 0n)
       throw new ZooKeeperError('NODEEXISTS', 'refused', { path, reason: NOT_EPHEMERAL })
+    else run.onRetry(new ZooKeeperError('NODEEXISTS', 'refused', { path, reason: OTHER_OWNER }))
   }
 }
 
+const OTHER_OWNER = 'another session owns the node, so the registration waits for it to disappear'
 const NOT_EPHEMERAL = 'the node is not ephemeral, so no expiry will remove it. Delete it, or register another path'
 
 /** Resolves once the node has existed, with any owner. The watch of `follow` has then fired. */
-const create = async (client: Client, { path, data, acl }: RegisteredNode, signal: AbortSignal): Promise<void> => {
-  const options = { acl, signal, timeoutMs: Infinity }
+const create = async (client: Client, { path, data, acl }: RegisteredNode, run: Run): Promise<void> => {
+  const waiting = { signal: run.signal, timeoutMs: Infinity }
+  const [options, pause] = [{ ...waiting, acl }, pauseOf(run)]
   let lostCount = 0
   for (;;) {
     try {
@@ -122,13 +162,14 @@ const create = async (client: Client, { path, data, acl }: RegisteredNode, signa
     } catch (error) {
       if (isError(error, 'NODEEXISTS')) return
       if (mayBeOversized(error)) {
+        run.onRetry(error)
         // Servers that complete no write at all must not count against the size.
-        await retry(() => flushWrites(client, path, { signal }), pause)
+        await retry(() => flushWrites(client, path, waiting), pause)
         lostCount += 1
         if (lostCount === MAX_LOST_WRITES) throw oversizedError(error)
       } else if (isError(error, 'NONODE'))
         await retry(() => client.mkdirp(parentOf(path) || '/', options), pause).catch(ignoring('NONODE'))
-      else if (isTransient(error)) await pause()
+      else if (isTransient(error)) await pause(error)
       else throw error
     }
   }

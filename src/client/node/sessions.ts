@@ -1,9 +1,12 @@
 /** Runs work in successive sessions, because a client ends with its session and a service does not. */
+import { inspect } from 'node:util'
 import type { Client } from '../api/client.js'
 import { LockDeletedError } from '../api/lock.js'
+import { SessionClient } from '../api/session-client.js'
 import { isError, ZooKeeperError } from '../error.js'
 import { abortSignal, callback, checkArguments, optionsOf } from '../validation.js'
 import { nodeClock } from './node-clock.js'
+import { waitForNextState, waitForTime } from './waits.js'
 
 /** Returns a client with a new session, as in `(signal) => connect(hosts, { signal })`. The caller closes it. */
 export type OpenSession = (signal: AbortSignal) => Client | Promise<Client>
@@ -12,6 +15,11 @@ export type OpenSession = (signal: AbortSignal) => Client | Promise<Client>
 export interface RunInSessionsOptions {
   /** Stops the work, and ends the call. Without it, only an error ends the call. */
   readonly signal?: AbortSignal | undefined
+  /**
+   * Receives each error of `open` or of the work that does not end the call, including one after the abort. Log it, because
+   * it may be a wrong certificate or a bug. If the callback throws or rejects, the call emits a warning and continues.
+   */
+  readonly onRetry?: ((error: unknown) => void) | undefined
 }
 
 /** Each session costs the servers two writes, so work that ends at once must not repeat at once. */
@@ -19,7 +27,11 @@ const MIN_INTERVAL_MS = 1000
 
 const SAME_CLIENT = 'open has returned the client of the former session. Call connect inside open'
 
-const SIGNATURE = { open: callback, work: callback, options: optionsOf<RunInSessionsOptions>({ signal: abortSignal }) }
+const SIGNATURE = {
+  open: callback,
+  work: callback,
+  options: optionsOf<RunInSessionsOptions>({ signal: abortSignal, onRetry: callback }),
+}
 
 /**
  * Opens a session, runs `work` in it, and closes it. Repeats that until `options.signal` aborts, and then resolves once
@@ -28,10 +40,11 @@ const SIGNATURE = { open: callback, work: callback, options: optionsOf<RunInSess
  * The work's own signal fires at that abort, and when its session ends. A lost connection alone does not fire it.
  *
  * The next run starts if the work returns, or if `open` or the work fails with CONNECTIONLOSS, SESSIONMOVED,
- * REQUESTTIMEOUT, SESSIONEXPIRED or the loss of a lock, also as the `cause` of another error. The work then starts from
- * its beginning, so it must be safe to repeat.
+ * REQUESTTIMEOUT, SESSIONEXPIRED or an `AbortError` without a cause, also as the `cause` of another error. After the abort,
+ * an expiry or the loss of a lock that the run's client held, any error counts as such an interruption. The work then
+ * starts from its beginning, so it must be safe to repeat.
  *
- * @throws any other error of `open` or of the work, such as AUTHFAILED, after closing the session
+ * @throws AUTHFAILED, or any other error of `open` or of the work, after closing the session
  */
 export const runInSessions = async (
   open: OpenSession,
@@ -39,7 +52,7 @@ export const runInSessions = async (
   options: RunInSessionsOptions = {},
 ): Promise<void> => {
   checkArguments('runInSessions', SIGNATURE, [open, work, options])
-  const { signal: shutdown = new AbortController().signal } = options
+  const { signal: shutdown = new AbortController().signal, onRetry } = options
   let previous: Client | undefined
   const openNew: OpenSession = async (signal) => {
     const client = await open(signal)
@@ -50,19 +63,35 @@ export const runInSessions = async (
   }
   while (!shutdown.aborted) {
     const nextStartMs = nodeClock.nowMs() + MIN_INTERVAL_MS
-    await runOnce(openNew, work, shutdown).catch((error: unknown) => {
-      if (!isInterruption(error, shutdown)) throw error
-    })
+    await runOnce(openNew, work, shutdown, guarded(onRetry))
     await waitForTime(nextStartMs, shutdown)
   }
 }
+
+/** Returns a function that calls the application's callback, and never throws. */
+export const guarded =
+  (onRetry: RunInSessionsOptions['onRetry']) =>
+  (error: unknown): void => {
+    new Promise((resolve) => resolve(onRetry?.(error))).catch((failure: unknown) =>
+      process.emitWarning('The option onRetry of zab/client failed.', {
+        code: 'ZAB_CALLBACK_FAILED',
+        detail: inspect(failure),
+      }),
+    )
+  }
 
 const runOnce = async (
   open: OpenSession,
   work: Parameters<typeof runInSessions>[1],
   shutdown: AbortSignal,
+  onRetry: (error: unknown) => void,
 ): Promise<void> => {
-  const client = await open(shutdown)
+  let client: Client
+  try {
+    client = await open(shutdown)
+  } catch (error) {
+    return tolerate(error, undefined, shutdown, onRetry)
+  }
   const run = new AbortController()
   const stop = (): void => run.abort(shutdown.reason)
   shutdown.addEventListener('abort', stop)
@@ -72,10 +101,11 @@ const runOnce = async (
       const code = state === 'refused' ? 'AUTHFAILED' : 'SESSIONEXPIRED'
       run.abort(new ZooKeeperError(code, 'unsent', { reason: 'the session has ended' }))
     })
-    if (!shutdown.aborted) await work(client, run.signal)
+    if (!shutdown.aborted)
+      await Promise.try(work, client, run.signal).catch((error: unknown) => tolerate(error, client, shutdown, onRetry))
   } catch (error) {
     // A fatal error must not wait for a server.
-    if (!isInterruption(error, shutdown)) await client.close()
+    await client.close()
     throw error
   } finally {
     shutdown.removeEventListener('abort', stop)
@@ -85,42 +115,40 @@ const runOnce = async (
   }
 }
 
-const waitForTime = (atMs: number, signal: AbortSignal): Promise<void> =>
-  waitUnless(signal, (done) => {
-    const timer = nodeClock.setTimeout(done, Math.max(0, atMs - nodeClock.nowMs()))
-    return () => nodeClock.clearTimeout(timer)
-  })
-
-const waitForNextState = (client: Client, signal: AbortSignal): Promise<void> =>
-  waitUnless(signal, (done) => {
-    const subscription = new AbortController()
-    client.onStateChange(done, { signal: subscription.signal })
-    return () => subscription.abort()
-  })
-
-/** Waits until `start` calls back, or the signal aborts. `start` returns a function that releases its resources. */
-const waitUnless = (signal: AbortSignal, start: (done: () => void) => () => void): Promise<void> =>
-  new Promise((resolve) => {
-    if (signal.aborted) return resolve()
-    const done = (): void => {
-      release()
-      signal.removeEventListener('abort', done)
-      resolve()
-    }
-    const release = start(done)
-    signal.addEventListener('abort', done)
-  })
+/** Throws unless the shutdown, the network or the servers may have caused the error. `client` is missing if `open` failed. */
+const tolerate = (
+  error: unknown,
+  client: Client | undefined,
+  shutdown: AbortSignal,
+  onRetry: (error: unknown) => void,
+): void => {
+  const causes = causesOf(error)
+  // The work has stopped as asked, which is no failure.
+  if (shutdown.aborted && causes.includes(shutdown.reason)) return
+  if (causes.some((each) => isError(each, 'AUTHFAILED'))) throw error
+  if (!causes.some(isInterruption)) {
+    if (client?.state === 'refused')
+      throw new ZooKeeperError('AUTHFAILED', 'refused', { reason: 'a server has rejected a credential', cause: error })
+    // A library may report an aborted signal with any error, so what has happened to the run decides.
+    const hasLostLock = client !== undefined && SessionClient.sessionOf(client)?.hasLostLock === true
+    if (!shutdown.aborted && client?.state !== 'expired' && !hasLostLock) throw error
+  }
+  onRetry(error)
+}
 
 /** Ends the search of a cyclic chain of causes. */
 const MAX_CAUSES = 10
 
-/** Returns whether the shutdown, the network or the servers have caused the error, rather than the program. */
-const isInterruption = (error: unknown, shutdown: AbortSignal, depth = 0): boolean => {
-  if (shutdown.aborted && error === shutdown.reason) return true
-  if (isError(error, 'CONNECTIONLOSS', 'SESSIONMOVED', 'REQUESTTIMEOUT', 'SESSIONEXPIRED')) return true
-  if (error instanceof LockDeletedError) return true
-  if (typeof error !== 'object' || error === null || depth === MAX_CAUSES) return false
-  if ('cause' in error && error.cause !== undefined) return isInterruption(error.cause, shutdown, depth + 1)
-  // Some libraries report an aborted signal without its reason.
-  return 'name' in error && error.name === 'AbortError'
+const fieldOf = (error: unknown, name: 'cause' | 'name'): unknown =>
+  typeof error === 'object' && error !== null ? Reflect.get(error, name) : undefined
+
+/** Returns the error, its cause, and so on. */
+const causesOf = (error: unknown, depth = 0): readonly unknown[] => {
+  const cause = fieldOf(error, 'cause')
+  return cause === undefined || depth === MAX_CAUSES ? [error] : [error, ...causesOf(cause, depth + 1)]
 }
+
+const isInterruption = (error: unknown): boolean =>
+  isError(error, 'CONNECTIONLOSS', 'SESSIONMOVED', 'REQUESTTIMEOUT', 'SESSIONEXPIRED') ||
+  error instanceof LockDeletedError ||
+  (fieldOf(error, 'name') === 'AbortError' && fieldOf(error, 'cause') === undefined)

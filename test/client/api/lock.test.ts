@@ -448,14 +448,7 @@ describe('with a scripted server', () => {
 
   it.each<readonly [string, (script: ScriptedSession, lock: Lock) => unknown, string]>([
     ['CONNECTIONLOSS', (script) => script.disconnect(), '/a'],
-    [
-      'NONODE',
-      async (script) => {
-        await script.fire('NodeDeleted', `/app/a/${OWN}`)
-        for (const response of ['NONODE', 'NONODE'] as const) await script.respond(response)
-      },
-      `/a/${OWN}`,
-    ],
+    ['NONODE', (script) => script.fire('NodeDeleted', `/app/a/${OWN}`), `/a/${OWN}`],
     ['ABORTED', (_, lock) => void lock.release(), '/a'],
   ])('names a path in the reason %s of its signal', async (code, act, path) => {
     const { script, lock } = await start(GRANT)

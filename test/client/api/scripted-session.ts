@@ -52,6 +52,7 @@ export class ScriptedSession {
         return {
           submit: (operation, token) => protocol.dispatch({ kind: 'Submitted', operation, token }),
           withdraw: (token) => protocol.dispatch({ kind: 'Withdrawn', token }),
+          retain: () => protocol.dispatch({ kind: 'Retained' }),
           abandon: () => protocol.dispatch({ kind: 'Abandoned' }),
         }
       },

@@ -5,6 +5,7 @@ import type { Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client, OpenSession } from '../../../src/client/node/index.js'
 import { connect, isError, OPEN, operation, READ_ONLY, register } from '../../../src/client/node/index.js'
+import { messageWith } from '../../support/messages.js'
 import { untyped } from '../../support/untyped.js'
 import { fuzzWorkload } from '../workloads/harness.js'
 import { registrationWorkload } from '../workloads/registration.js'
@@ -59,31 +60,80 @@ it.each(['loseResponse', 'loseRequest', 'delayRequest'] as const)('keeps its ses
 it('creates its node again after an expiry, and after a deletion with the parent, with the original bytes', () =>
   scenario(async ({ ensemble, open, owner }) => {
     const bytes = Buffer.from('a')
-    await using _ = await register(open, PATH, bytes)
+    const retried: unknown[] = []
+    await using _ = await register(open, PATH, bytes, { onRetry: (error) => retried.push(codeOf(error)) })
     bytes.fill('b')
     await ensemble.inject({ kind: 'expireSession', client: 0 })
     await ensemble.sleep(3000)
-    expect(owner()).toBe(1)
+    expect([owner(), retried.at(-1)]).toEqual([1, 'SESSIONEXPIRED'])
     await ensemble.client().multi([operation.delete(PATH), operation.delete('/members')])
     await ensemble.sleep(1000)
     expect([owner(), ensemble.tree()[PATH]?.data]).toEqual([1, 'a'])
   }))
 
-it("replaces its former session's node, which outlives an outage of the ensemble", () =>
+it('keeps its session and its node through an outage, and reports the failures', () =>
   scenario(async ({ ensemble }) => {
-    const clients: Client[] = []
-    const open: OpenSession = async (signal) => {
-      const client = await connect(ensemble.connectString, { signal, sessionTimeoutMs: 10_000 })
-      clients.push(client)
-      return client
-    }
-    await using _ = await register(open, PATH, '')
-    await ensemble.inject({ kind: 'crashEnsemble', ms: 40_000 })
-    while (clients.length < 2) await ensemble.sleep(500)
-    expect(ensemble.tree()[PATH]?.owner).toBe(clients[0]?.sessionId)
-    await ensemble.sleep(15_000)
-    expect(ensemble.tree()[PATH]?.owner).toBe(clients[1]?.sessionId)
+    const retried: unknown[] = []
+    const open: OpenSession = (signal) => connect(ensemble.connectString, { signal, sessionTimeoutMs: 10_000 })
+    await using _ = await register(open, PATH, '', { onRetry: (error) => retried.push(codeOf(error)) })
+    const before = ensemble.tree()[PATH]?.owner ?? expect.unreachable()
+    await ensemble.inject({ kind: 'crashEnsemble', ms: 45_000 })
+    await ensemble.sleep(90_000)
+    expect([ensemble.tree()[PATH]?.owner, retried]).toEqual([before, Array(3).fill('CONNECTIONLOSS')])
   }))
+
+it.each([
+  ['moves to a new session once its node is gone, if the first stays refused', 'the node', 2],
+  ['keeps a refused session that returns, although a new one works', 'the cut', 0],
+] as const)('%s', (_, ending, ownerIndex) =>
+  scenario(async ({ ensemble, clients, owner, open }) => {
+    await using _ = await register(open, PATH, '')
+    await ensemble.inject([
+      { kind: 'crashEnsemble', ms: 30_000 },
+      { kind: 'cutClient', client: 0, ms: 1e6 },
+    ])
+    while (clients[1]?.state !== 'connected') await ensemble.sleep(50)
+    await ensemble.sleep(200)
+    expect([owner(), clients[0]?.state]).toEqual([0, 'connecting'])
+    if (ending === 'the cut') ensemble.heal()
+    await ensemble.sleep(40_000)
+    expect(owner()).toBe(ownerIndex)
+    expect(clients.filter(({ state }) => state !== 'closed')).toEqual([clients[ownerIndex]])
+  }),
+)
+
+it('closes all its sessions at a release during an outage', () =>
+  scenario(async ({ ensemble, clients, open }) => {
+    const registration = await register(open, PATH, '')
+    await ensemble.inject({ kind: 'crashEnsemble', ms: 60_000 })
+    await ensemble.sleep(30_000)
+    await registration.release()
+    expect(clients.map(({ state }) => state)).toEqual(['closed', 'closed'])
+  }))
+
+it.each([
+  [20_000, 'CONNECTIONLOSS'],
+  [5000, 'ABORTED'],
+])('names the failure of connect in an abort after %i ms', (ms, code) =>
+  scenario(async ({ ensemble }) => {
+    await ensemble.inject(ensemble.servers.map((server) => ({ kind: 'crash', server })))
+    const open: OpenSession = (signal) => connect(ensemble.connectString, { signal })
+    const call = register(open, PATH, '', { signal: AbortSignal.timeout(ms) })
+    await expect(call).rejects.toMatchObject({ code: 'ABORTED', cause: { code, message: messageWith('ECONNREFUSED') } })
+  }),
+)
+
+it.each<readonly [string, (client: Client, open: OpenSession) => Promise<unknown>]>([
+  ['register', (_, open) => register(open, PATH, '', { acl: READ_ONLY })],
+  ['update', (client) => client.update(PATH, () => '', { acl: READ_ONLY })],
+  ['lock', (client) => client.lock(PATH, { acl: READ_ONLY })],
+  ['mkdirp', (client) => client.mkdirp(PATH, { acl: READ_ONLY })],
+])('%s does not advise an option of create if its ACL cannot be that of a parent', (_, call) =>
+  scenario(async ({ ensemble, open }) => {
+    const error = await call(ensemble.client(), open).catch((thrown: unknown) => thrown)
+    expect([codeOf(error), String(error).includes('recursive')]).toEqual(['BADARGUMENTS', false])
+  }),
+)
 
 it('leaves no node when it is cancelled, at whatever moment', { tags: 'gate' }, () =>
   scenario(async ({ ensemble, open }) => {
@@ -101,8 +151,8 @@ it('leaves no node when it is cancelled, at whatever moment', { tags: 'gate' }, 
 it("waits for another owner, and leaves that owner's node when it gives up", () =>
   scenario(async ({ open, owner }) => {
     await using _ = await register(open, PATH, 'same')
-    for (const signal of [AbortSignal.abort(), AbortSignal.timeout(10_000)])
-      expect(await register(open, PATH, 'same', { signal }).catch(codeOf)).toBe('ABORTED')
+    const call = register(open, PATH, 'same', { signal: AbortSignal.timeout(10_000) })
+    await expect(call).rejects.toMatchObject({ code: 'ABORTED', cause: { code: 'NODEEXISTS' } })
     expect(owner()).toBe(0)
   }))
 

@@ -1,11 +1,11 @@
 /** Tests `runInSessions` on a simulated ensemble. */
 import { getEventListeners, once } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Ensemble } from '../../../simulation/testing/index.js'
 import { createEnsemble } from '../../../simulation/testing/index.js'
 import type { Client } from '../../../src/client/node/index.js'
-import { connect, runInSessions, ZooKeeperError } from '../../../src/client/node/index.js'
+import { connect, operation, runInSessions, ZooKeeperError } from '../../../src/client/node/index.js'
 import { untyped } from '../../support/untyped.js'
 import { connected, type ScriptedSession, track } from '../api/scripted-session.js'
 
@@ -16,17 +16,19 @@ const runTwice = (first: (ensemble: Ensemble, ...run: Parameters<Work>) => Promi
   const ensemble = createEnsemble({ sessionTimeoutMs: 20_000 })
   const shutdown = new AbortController()
   const runs: { readonly client: Client; readonly startMs: number; readonly paths: readonly string[] }[] = []
+  const retried: unknown[] = []
+  const onRetry = (error: unknown): number => retried.push(error)
   const work: Work = async (client, signal) => {
     runs.push({ client, startMs: ensemble.nowMs(), paths: Object.keys(ensemble.tree()) })
     if (runs.length > 1) shutdown.abort()
     else await client.create('/own', '', { ephemeral: true }).then(() => first(ensemble, client, signal))
   }
   return ensemble.run(async () => {
-    const error = await runInSessions(() => ensemble.client(), work, { signal: shutdown.signal }).catch(
+    const error = await runInSessions(() => ensemble.client(), work, { signal: shutdown.signal, onRetry }).catch(
       (thrown: unknown) => thrown,
     )
     expect([getEventListeners(shutdown.signal, 'abort'), ensemble.tree()['/own']]).toEqual([[], undefined])
-    return { runs, error }
+    return { runs, error, retried }
   })
 }
 
@@ -47,7 +49,11 @@ it.each([
   new DOMException('without a cause', 'AbortError'),
   new ZooKeeperError('ABORTED', 'unsent'),
 ])('starts again after %s', async (thrown) => {
-  expect(await runTwice(() => Promise.reject(thrown))).toMatchObject({ error: undefined, runs: { length: 2 } })
+  expect(await runTwice(() => Promise.reject(thrown))).toMatchObject({
+    error: undefined,
+    runs: { length: 2 },
+    retried: [thrown],
+  })
 })
 
 it.each([
@@ -59,8 +65,9 @@ it.each([
   untyped(null),
   untyped('a string'),
 ])('closes the session and rejects after %s', async (thrown) => {
-  const { error, runs } = await runTwice(() => Promise.reject(thrown))
+  const { error, runs, retried } = await runTwice(() => Promise.reject(thrown))
   expect(error).toBe(thrown)
+  expect(retried).toEqual([])
   expect(runs).toMatchObject([{ client: { state: 'closed' } }])
 })
 
@@ -85,7 +92,76 @@ it.each(['connection', 'node'])("leaves nothing in the next run's way after a le
   expect([error, runs[1]?.paths]).toEqual([undefined, []])
 })
 
+type First = Parameters<typeof runTwice>[0]
+
+const interruptions: Readonly<Record<string, First>> = {
+  'an expiry': (ensemble, _, signal) =>
+    Promise.all([once(signal, 'abort'), ensemble.inject({ kind: 'expireSession' })]),
+  'a lost connection of a holder': async (ensemble, client) => {
+    await using lock = await client.lock('/')
+    await Promise.all([once(lock.signal, 'abort'), ensemble.inject({ kind: 'dropClient' })])
+  },
+  'a failed check of a deleted lock': async (ensemble, client) => {
+    const lock = await client.lock('/')
+    await ensemble.client({ server: 1 }).delete(lock.path)
+    await expect(client.multi([operation.check(lock.path)])).rejects.toMatchObject({ code: 'NONODE' })
+    expect(lock.signal.aborted).toBe(true)
+  },
+  'a deletion that only the release shows': async (_, client) => {
+    await using lock = await client.lock('/')
+    void client.delete(lock.path)
+  },
+}
+
+const canceled = Object.assign(new Error('canceled'), { name: 'CanceledError' })
+
+it.each(Object.entries(interruptions))('reports any error after %s, and starts again', async (_, interrupt) => {
+  const result = await runTwice((...values) => interrupt(...values).then(() => Promise.reject(canceled)))
+  expect(result).toMatchObject({ error: undefined, runs: { length: 2 }, retried: [canceled] })
+})
+
+const refusal = new ZooKeeperError('AUTHFAILED', 'refused')
+
+it.each<readonly [string, First, unknown, object]>([
+  ['an error after a release', (_, client) => client.lock('/').then((lock) => lock.release()), canceled, canceled],
+  [
+    "an error after a holder's own close",
+    (_, client) => client.lock('/').then(() => client.close()),
+    canceled,
+    canceled,
+  ],
+  ['AUTHFAILED after an expiry', interruptions['an expiry'] ?? expect.unreachable(), refusal, refusal],
+])('rejects with %s', async (_, first, thrown, error) => {
+  const result = await runTwice((...values) => first(...values).then(() => Promise.reject(thrown)))
+  expect(result).toMatchObject({ error, runs: { length: 1 }, retried: [] })
+})
+
+it('rejects with AUTHFAILED if the work reports a rejected credential with another error', async () => {
+  const script = await connected()
+  const work: Work = (client) => client.addAuth('x', '').catch(() => Promise.reject(canceled))
+  const call = track(runInSessions(() => script.client, work))
+  await script.settle()
+  await script.respond('AUTHFAILED')
+  expect(call).toMatchObject({ status: 'AUTHFAILED refused', value: { cause: canceled } })
+})
+
+it('warns and continues if onRetry fails', () => {
+  const ensemble = createEnsemble()
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+  return ensemble.run(async () => {
+    const options = { signal: AbortSignal.timeout(1500), onRetry: () => expect.fail('a bug') }
+    await runInSessions(
+      () => Promise.reject(lost),
+      () => expect.unreachable(),
+      options,
+    )
+    expect(warn).toHaveBeenCalledTimes(2)
+  })
+})
+
 it('does not wait for a reconnect after a bug or at the shutdown, and hides no bug behind the shutdown', () => {
+  const retried: unknown[] = []
   const ensemble = createEnsemble({ sessionTimeoutMs: 20_000 })
   const bug = new TypeError('a bug')
   const endWith = async (isShutdown: boolean, thrown: Error): Promise<unknown> => {
@@ -99,14 +175,20 @@ it('does not wait for a reconnect after a bug or at the shutdown, and hides no b
       endMs = ensemble.nowMs()
       throw thrown
     }
-    const call = runInSessions(() => ensemble.client(), work, { signal: shutdown.signal })
+    const call = runInSessions(() => ensemble.client(), work, {
+      signal: shutdown.signal,
+      onRetry: (each) => retried.push(each),
+    })
     const error = await call.catch((each: unknown) => each)
     expect(ensemble.nowMs() - endMs).toBeLessThan(100)
     return error
   }
   return ensemble.run(async () => {
     const errors = [await endWith(false, bug), await endWith(true, bug), await endWith(true, lost)]
-    expect(errors).toEqual([bug, bug, undefined])
+    expect([errors, retried]).toEqual([
+      [bug, undefined, undefined],
+      [bug, lost],
+    ])
   })
 })
 
@@ -129,7 +211,9 @@ it('keeps connecting through an outage, and cancels a connect at the shutdown', 
       attempts += 1
       return connect(ensemble.connectString, { signal })
     }
-    await runInSessions(open, () => expect.unreachable(), { signal: AbortSignal.timeout(40_000) })
+    const onRetry = vi.fn()
+    await runInSessions(open, () => expect.unreachable(), { signal: AbortSignal.timeout(40_000), onRetry })
+    expect(onRetry.mock.calls).toMatchObject([[{ code: 'CONNECTIONLOSS' }], [{ code: 'CONNECTIONLOSS' }]])
     expect([attempts, Math.floor(ensemble.nowMs() / 1000)]).toEqual([3, 40])
   })
 })

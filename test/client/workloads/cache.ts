@@ -5,6 +5,7 @@
 import { pick } from '../../../simulation/world/random.js'
 import type { Random } from '../../../simulation/world/random.js'
 import type { ApplicationSession } from '../../../src/client/api/application-session.js'
+import { STAT_BYTES } from '../../../src/client/api/cache/refresh.js'
 import { Replica } from '../../../src/client/api/cache/replica.js'
 import { SubtreeCache } from '../../../src/client/api/cache/subtree-cache.js'
 import type { Cache, CachedNode, CacheEvent, Client, MultiOperation, Watcher } from '../../../src/client/api/index.js'
@@ -49,8 +50,8 @@ const REFUSALS = ['NONODE', 'NODEEXISTS', 'NOTEMPTY', 'NOCHILDRENFOREPHEMERALS']
 
 const drawWrite = (random: Random): readonly MultiOperation[] => {
   const path = pick(random, PATHS)
-  // Few values, so that different nodes at one path often have equal data and versions.
-  const data = pick(random, ['red', 'blue'])
+  // Few values, so that different nodes at one path often have equal data and versions. A cache checks the large one by its stat.
+  const data = pick(random, ['red', 'blue'.repeat(STAT_BYTES)])
   const create = operation.create(path, data, { ephemeral: random.below(5) === 0 })
   const remove = operation.delete(path)
   return pick(random, [[create], [create], [create], [remove], [remove, create], [operation.set(path, data)]])
@@ -224,20 +225,25 @@ export const cacheWorkload: Workload<Recipe, History> = {
         view.paths = () => paths().slice(0, 1)
       }),
     ],
+    'takes a large node for unchanged after a reconnect': [
+      'diverged-view',
+      patched(({ replica: { view } }) => (view.isUnchanged = () => true)),
+    ],
     'takes an equal version for the same node': [
       'diverged-events',
       patched(({ replica: { view } }) => {
         const put = view.put.bind(view)
-        view.put = (path, node) => (view.get(path)?.stat.version === node.stat.version ? 'known' : put(path, node))
+        view.put = (path, node, aversion) =>
+          view.get(path)?.stat.version === node.stat.version ? 'known' : put(path, node, aversion)
       }),
     ],
     'applies some results again, after later ones': [
       'backwards',
       patched(({ replica: { view }, session }) => {
         const put = view.put.bind(view)
-        view.put = (path, node) => {
-          if (node.stat.version === 1) session.transport.setTimer(100, () => put(path, node))
-          return put(path, node)
+        view.put = (path, node, aversion) => {
+          if (node.stat.version === 1) session.transport.setTimer(100, () => put(path, node, aversion))
+          return put(path, node, aversion)
         }
       }),
     ],

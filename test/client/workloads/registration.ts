@@ -99,7 +99,7 @@ const run = async (stage: Stage, recipe: Recipe): Promise<History> => {
   const replaced = await ownership('/replaced', rival?.sessionId)
   const history = {
     isAcceptedEarly: kept.isAcceptedEarly,
-    kept: await ownership('/kept/a', kept.sessions.at(-1)?.sessionId),
+    kept: await ownership('/kept/a', kept.sessions.findLast(({ state }) => state === 'connected')?.sessionId ?? 0n),
     released: await ownership('/released', undefined),
     replaced: rival !== undefined && (await succeeds(rival.sync())) ? replaced : undefined,
     keptSessionCount: kept.sessions.length,

@@ -2,6 +2,7 @@
 import { errorCode, errorNameOf } from '../../../service/error.js'
 import type { MultiReadOperation } from '../../../service/request.js'
 import type { MultiReadResult, Reply } from '../../../service/response.js'
+import type { Stat } from '../../../service/stat.js'
 import { toServer } from '../../connect-string.js'
 import { ZooKeeperError } from '../../error.js'
 import type { ClientOperation } from '../../protocol.js'
@@ -39,14 +40,25 @@ export class BatchReader {
 
   /** Resolves once each read has a result, also across reconnects. Rejects after an error that is not transient. */
   async readAll(op: Op, reads: readonly Read[], receive: Receiver): Promise<void> {
-    const batches = batchesOf(reads)
-    const readBatches = async (): Promise<void> => {
-      for (const paths of batches) {
-        if (paths.length > 1 && (await this.readTogether(op, paths, receive))) continue
-        for (const path of paths) await retry(() => this.readAlone(op, path, receive), this.pause)
-      }
+    await inBatches(reads, async (paths) => {
+      if (paths.length > 1 && (await this.readTogether(op, paths, receive))) return
+      for (const path of paths) await retry(() => this.readAlone(op, path, receive), this.pause)
+    })
+  }
+
+  /** Like `readAll`, for stats, which no multiRead can carry. It passes on nothing for a node whose read fails. */
+  async readStats(paths: readonly string[], receive: (path: string, stat: Stat) => void): Promise<void> {
+    const read = async (path: string): Promise<void> => {
+      const { body } = await this.send({ op: 'exists', path: toServer(this.session.chroot, path), watch: false })
+      if (body?.op === 'exists') receive(path, body.stat)
     }
-    await Promise.all(Array.from({ length: Math.min(MAX_IN_FLIGHT, reads.length) }, readBatches))
+    const reads = paths.map((path) => ({ path, bytes: 0 }))
+    await inBatches(reads, (batch) => Promise.all(batch.map((path) => retry(() => read(path), this.pause))))
+  }
+
+  /** Returns whether a server may change the node's data without a transaction, as it does for quotas. */
+  isSystemNode(path: string): boolean {
+    return toServer(this.session.chroot, path).startsWith('/zookeeper/')
   }
 
   /**
@@ -80,6 +92,18 @@ export class BatchReader {
 
 const isUsable = (op: Op, result: MultiReadResult): boolean =>
   result.op === 'error' ? result.error === errorCode.NONODE || result.error === errorCode.NOAUTH : result.op === op
+
+/** Reads all batches, at most `MAX_IN_FLIGHT` at a time. */
+const inBatches = async (
+  reads: readonly Read[],
+  read: (paths: readonly string[]) => Promise<unknown>,
+): Promise<void> => {
+  const batches = batchesOf(reads)
+  const readBatches = async (): Promise<void> => {
+    for (const paths of batches) await read(paths)
+  }
+  await Promise.all(Array.from({ length: Math.min(MAX_IN_FLIGHT, reads.length) }, readBatches))
+}
 
 function* batchesOf(reads: readonly Read[]): Generator<readonly string[], void> {
   let paths: string[] = []

@@ -2,6 +2,7 @@
  * `Cache.events`: the differences between the view and what one consumer has received. It stores no events, only the
  * consumer's last node per changed path, so a slow consumer costs at most one old copy of the view.
  */
+import { TextMap } from '../../../service/text-map.js'
 import { ZooKeeperError } from '../../error.js'
 import type { ApplicationSession } from '../application-session.js'
 import type { CachedNode, CacheEvent } from '../client.js'
@@ -10,7 +11,7 @@ import type { ViewListener } from './view.js'
 
 export class EventFeed {
   /** The paths at which the view differs from the consumer's copy, with the node in that copy. */
-  private readonly pending = new Map<string, CachedNode | undefined>()
+  private readonly pending = new TextMap<CachedNode | undefined>()
   private isStopped = false
   private wake: (() => void) | undefined
 
@@ -32,8 +33,7 @@ export class EventFeed {
       while (this.isActive()) {
         const { state } = replica
         if (state === 'stale' && reported !== state) yield { type: (reported = state) }
-        // A copy of the keys, because a suspended iterator of a Map retains every table that the Map has outgrown.
-        for (const path of [...pending.keys()]) if (this.isActive() && pending.has(path)) yield this.take(path)
+        for (const path of pending.keys()) if (this.isActive() && pending.has(path)) yield this.take(path)
         if (!this.isActive()) break
         // The view was complete when the keys were copied, so the consumer's copy is complete now.
         if (state === 'current' && replica.state === state && reported !== state) yield { type: (reported = state) }

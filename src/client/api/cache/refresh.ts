@@ -5,21 +5,25 @@
  */
 import { errorCode } from '../../../service/error.js'
 import type { MultiReadResult } from '../../../service/response.js'
+import { TextSet } from '../../../service/text-map.js'
 import type { Variant } from '../../../wire/jute.js'
 import { ZooKeeperError } from '../../error.js'
 import type { CachedNode } from '../client.js'
 import { bufferOf } from '../content.js'
-import { cachedStatOf } from '../stat.js'
+import { cachedStatOf, statOf } from '../stat.js'
 import type { BatchReader, Read } from './batch-reader.js'
 import type { View } from './view.js'
 
 /** The estimated size of one name in a list of children. */
 const NAME_BYTES = 32
+/** The size of a request for a stat, and of its response. Smaller data is cheaper to read again than to check. */
+export const STAT_BYTES = 128
 
 /**
  * Reads the nodes at `paths`, and then the descendants that the view lacks, one level at a time.
  *
- * @param listed the nodes whose children it lists. `added` suffices if the watch has reported every new child.
+ * @param listed the nodes whose children it lists. `added` suffices if the watch has reported every new child. With
+ * `all`, most nodes have not changed, so it compares their stats first.
  * @throws ZooKeeperError NOAUTH if the client may not read the root
  */
 export const refresh = async (
@@ -29,17 +33,18 @@ export const refresh = async (
   listed: 'added' | 'all',
 ): Promise<void> => {
   let nodes: readonly Read[] = paths.map((path) => ({ path, bytes: view.get(path)?.data.length ?? 0 }))
-  while (nodes.length > 0) {
-    const parents: Read[] = []
+  const parents: Read[] = []
+  if (listed === 'all') nodes = await withoutUnchanged(view, reader, nodes, parents)
+  while (nodes.length + parents.length > 0) {
     await reader.readAll('getData', nodes, (path, result) => {
       if (result.op !== 'getData') return removeAbsent(view, path, result)
-      const { childCount } = result.stat
-      const outcome = view.put(path, cachedNodeOf(result))
+      const { childCount, aversion } = result.stat
+      const outcome = view.put(path, cachedNodeOf(result), aversion)
       const isListed = outcome === 'added' || (outcome === 'known' && listed === 'all')
       if (isListed && childCount > 0) parents.push({ path, bytes: childCount * NAME_BYTES })
     })
     const missing: Read[] = []
-    await reader.readAll('getChildren', parents, (parent, result) => {
+    await reader.readAll('getChildren', parents.splice(0), (parent, result) => {
       if (result.op !== 'getChildren') return removeAbsent(view, parent, result)
       for (const name of result.children) {
         const path = `${parent === '/' ? '' : parent}/${name}`
@@ -48,6 +53,26 @@ export const refresh = async (
     })
     nodes = missing
   }
+}
+
+/**
+ * Returns the nodes whose data must be read. Adds the others to `parents` if they have children, because no stat shows
+ * that a hidden child has become readable.
+ */
+const withoutUnchanged = async (
+  view: View,
+  reader: BatchReader,
+  nodes: readonly Read[],
+  parents: Read[],
+): Promise<readonly Read[]> => {
+  const unchanged = new TextSet()
+  const large = nodes.flatMap(({ path, bytes }) => (bytes > STAT_BYTES && !reader.isSystemNode(path) ? [path] : []))
+  await reader.readStats(large, (path, stat) => {
+    if (!view.isUnchanged(path, statOf(stat))) return
+    unchanged.add(path)
+    if (stat.childCount > 0) parents.push({ path, bytes: stat.childCount * NAME_BYTES })
+  })
+  return nodes.filter(({ path }) => !unchanged.has(path))
 }
 
 /** Removes a node that is missing or hidden. A hidden root is an error, because it would look like an empty tree. */

@@ -3,6 +3,7 @@
  * the nodes that had an event before it began, so it ends even while other clients keep writing.
  */
 import { errorCode } from '../../../service/error.js'
+import { TextSet } from '../../../service/text-map.js'
 import { watcherType } from '../../../service/watcher-type.js'
 import { toServer } from '../../connect-string.js'
 import { ZooKeeperError } from '../../error.js'
@@ -32,6 +33,8 @@ export class Replica {
   private readonly waiters = new Set<() => void>()
   private readonly stopped = new AbortController()
   private readonly reader: BatchReader
+  /** The root, with the chroot. */
+  private readonly serverRoot: string
   /** The watch is `interrupted` from a connection loss until the client has restored it. */
   private watch: 'missing' | 'interrupted' | 'active' = 'missing'
   /** True if the watch has been inactive since the last reading of all nodes began. */
@@ -39,7 +42,7 @@ export class Replica {
   /** True if the application has set another watch on the root since the last check of the recursive one. */
   private hasOverlap = false
   /** The paths that have had an event since their last read began. */
-  private changed = new Set<string>()
+  private changed = new TextSet()
   /** The paths that the audit has yet to visit in its current pass, and those that are due. */
   private unaudited: string[] = []
   private audited: readonly string[] = []
@@ -53,10 +56,11 @@ export class Replica {
     root: string,
   ) {
     this.view = new View(root)
+    this.serverRoot = toServer(session.chroot, root)
     this.reader = new BatchReader(session, this.signal)
     this.scheduleAudit()
     session.disconnectListeners.add(this.onDisconnect)
-    session.watches.overlapListeners.add(this.onOverlap)
+    session.watches.overlapListeners.add('recursive', this.serverRoot, this.onOverlap)
     session.watches.removalListeners.set(this.onEvent, () => this.interrupt('missing'))
     this.run().catch((error: unknown) => this.stop(error, 'failed'))
   }
@@ -78,7 +82,7 @@ export class Replica {
     if (this.state === 'closed') return
     this.hasFailed = cause === 'failed'
     this.session.disconnectListeners.delete(this.onDisconnect)
-    this.session.watches.overlapListeners.delete(this.onOverlap)
+    this.session.watches.overlapListeners.remove(['recursive'], this.serverRoot, this.onOverlap)
     this.cancelAudit?.()
     // The application's abort listeners must already see the final state.
     this.setState('closed')
@@ -107,11 +111,11 @@ export class Replica {
     if (waiters.length > 0) await this.retry(() => client.sync(view.root, { signal }))
     const { hasGap, changed, audited } = this
     this.hasGap = false
-    this.changed = new Set()
+    this.changed = new TextSet()
     this.audited = []
     if (hasGap) await refresh(view, reader, view.size === 0 ? [view.root] : view.paths(), 'all')
     else {
-      await refresh(view, reader, [...changed], 'added')
+      await refresh(view, reader, changed.keys(), 'added')
       await refresh(view, reader, audited, 'all')
     }
     if (!this.isComplete()) return
@@ -133,8 +137,7 @@ export class Replica {
   private async checkWatch(): Promise<void> {
     const { session, signal, view } = this
     this.hasOverlap = false
-    const path = toServer(session.chroot, view.root)
-    const request = { op: 'checkWatches', path, watcherType: watcherType.recursive } as const
+    const request = { op: 'checkWatches', path: this.serverRoot, watcherType: watcherType.recursive } as const
     const { error } = await session.unlimitedRequests.send(request, { signal })
     if (error === errorCode.MARSHALLINGERROR)
       throw new ZooKeeperError('UNIMPLEMENTED', 'refused', { path: view.root, reason: REPLACED })
@@ -147,8 +150,7 @@ export class Replica {
     this.wake?.()
   }
 
-  private readonly onOverlap = (serverPath: string): void => {
-    if (serverPath !== toServer(this.session.chroot, this.view.root)) return
+  private readonly onOverlap = (): void => {
     this.hasOverlap = true
     this.wake?.()
   }

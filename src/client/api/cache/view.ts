@@ -1,11 +1,15 @@
 /** The nodes of a cache. Invariant: the parent of each node, except that of the root, is in the view too. */
 import { nameOf, watchedParentOf } from '../../../service/path.js'
+import { TextMap, TextSet } from '../../../service/text-map.js'
 import type { CachedNode } from '../client.js'
+import type { Stat } from '../stat.js'
 
 interface Entry {
   node: CachedNode
+  /** The version of the ACL that has let the client read the node. */
+  aversion: number
   /** The paths of the children. Most nodes are leaves, so the first child creates the set. */
-  children: Set<string> | undefined
+  children: TextSet | undefined
 }
 
 /** Receives a path whose node the view has just added, replaced or removed, and the node that it had before. */
@@ -14,7 +18,7 @@ export type ViewListener = (path: string, previous: CachedNode | undefined) => v
 export class View {
   readonly listeners = new Set<ViewListener>()
   /** A parent precedes its children. */
-  private readonly entries = new Map<string, Entry>()
+  private readonly entries = new TextMap<Entry>()
 
   constructor(readonly root: string) {}
 
@@ -27,22 +31,29 @@ export class View {
   }
 
   paths(): string[] {
-    return [...this.entries.keys()]
+    return this.entries.keys()
   }
 
   nodes(): readonly [string, CachedNode][] {
-    return Array.from(this.entries, ([path, { node }]) => [path, node])
+    return this.entries.entries().map(([path, { node }]) => [path, node])
   }
 
   namesBelow(path: string): string[] {
-    return Array.from(this.entries.get(path)?.children ?? [], nameOf)
+    return this.entries.get(path)?.children?.keys().map(nameOf) ?? []
+  }
+
+  /** Returns whether a stat shows that the view's node has kept its data and its ACL. */
+  isUnchanged(path: string, { mzxid, aversion }: Pick<Stat, 'mzxid' | 'aversion'>): boolean {
+    const entry = this.entries.get(path)
+    return entry?.node.stat.mzxid === mzxid && entry.aversion === aversion
   }
 
   /** Adds or replaces a node. Ignores a node whose parent is missing, because adding that parent lists its children. */
-  put(path: string, node: CachedNode): 'added' | 'known' | 'ignored' {
+  put(path: string, node: CachedNode, aversion: number): 'added' | 'known' | 'ignored' {
     const entry = this.entries.get(path)
     if (entry !== undefined) {
       const previous = entry.node
+      entry.aversion = aversion
       if (isSame(previous, node)) return 'known'
       entry.node = node
       this.report(path, previous)
@@ -51,9 +62,9 @@ export class View {
     if (path !== this.root) {
       const parent = this.entries.get(watchedParentOf(path))
       if (parent === undefined) return 'ignored'
-      parent.children = (parent.children ?? new Set<string>()).add(path)
+      parent.children = (parent.children ?? new TextSet()).add(path)
     }
-    this.entries.set(path, { node, children: undefined })
+    this.entries.set(path, { node, aversion, children: undefined })
     this.report(path, undefined)
     return 'added'
   }
@@ -62,7 +73,7 @@ export class View {
   remove(path: string): void {
     this.entries.get(watchedParentOf(path))?.children?.delete(path)
     const subtree = [path]
-    for (const each of subtree) for (const child of this.entries.get(each)?.children ?? []) subtree.push(child)
+    for (const each of subtree) for (const child of this.entries.get(each)?.children?.keys() ?? []) subtree.push(child)
     for (const each of subtree.reverse()) {
       const previous = this.get(each)
       if (this.entries.delete(each)) this.report(each, previous)

@@ -1,10 +1,14 @@
 /** Tests the requests of a cache, against scripted responses that no simulated server gives on demand. */
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { BATCH_READS, MAX_IN_FLIGHT } from '../../../../src/client/api/cache/batch-reader.js'
+import { EventFeed } from '../../../../src/client/api/cache/event-feed.js'
+import { STAT_BYTES } from '../../../../src/client/api/cache/refresh.js'
 import { AUDIT_MS, AUDIT_NODES, Replica } from '../../../../src/client/api/cache/replica.js'
 import { RETRY_MS } from '../../../../src/client/api/follow.js'
+import type { ErrorName } from '../../../../src/service/error.js'
 import type { Request } from '../../../../src/service/request.js'
 import type { ResponseBody } from '../../../../src/service/response.js'
+import { at } from '../../driver.js'
 import type { ScriptedSession } from '../scripted-session.js'
 import { connected, DATA, STAT, track } from '../scripted-session.js'
 
@@ -185,4 +189,54 @@ it('sets its watch again if the connection is lost before the response', async (
   expect(script.ops).toEqual(['addWatch'])
   for (const response of ['OK', LEAF, 'OK'] as const) await script.respond(response)
   expect([call.status, JSON.stringify(call.value)]).toEqual(['done', '{"path":"/r","state":"current"}'])
+})
+
+const LARGE = { ...LEAF, data: new Uint8Array(STAT_BYTES + 1) }
+
+it.each<readonly [string, ErrorName | ResponseBody, readonly string[]]>([
+  ['is unchanged', { op: 'exists', stat: STAT }, []],
+  ['has children, which may have been hidden', { op: 'exists', stat: { ...STAT, childCount: 1 } }, ['getChildren']],
+  ['has a new zxid', { op: 'exists', stat: { ...STAT, mzxid: at(1) } }, ['getData']],
+  // ZooKeeper 3.8.0 returns the stat of a node that the client may not read.
+  ['has a new ACL', { op: 'exists', stat: { ...STAT, aversion: 1 } }, ['getData']],
+  ['is hidden', 'NOAUTH', ['getData']],
+  ['is gone', 'NONODE', ['getData']],
+])('after a reconnect, reads only what it needs of a large node that %s', async (_, response, ops) => {
+  const [script] = await start(0)
+  await script.fire('NodeDataChanged', '/app/r')
+  await script.respond(LARGE)
+  await script.disconnect()
+  await script.accept()
+  await script.respond('OK')
+  expect(script.ops).toEqual(['exists'])
+  await script.respond(response)
+  expect(script.ops).toEqual(ops)
+})
+
+it('remembers the version of a new ACL, and does not download the data at the next audit', async () => {
+  const [script] = await start(0)
+  const stat = { ...STAT, aversion: 1 }
+  for (const node of [LARGE, { ...LARGE, stat }]) {
+    await script.fire('NodeDataChanged', '/app/r')
+    await script.respond(node)
+  }
+  await script.elapse(AUDIT_MS)
+  await script.respond({ op: 'exists', stat })
+  expect(script.ops).toEqual([])
+})
+
+it('never uses a long path as the key of a Map or a Set, which V8 would search linearly', async () => {
+  const [script, replica] = await start(0)
+  const path = '/r/'.padEnd(20_000, 'n')
+  const spies = [vi.spyOn(Map.prototype, 'set'), vi.spyOn(Set.prototype, 'add')]
+  onTestFinished(() => void vi.restoreAllMocks())
+  await new EventFeed(replica, script.session, undefined).run().next()
+  await script.fire('NodeCreated', `/app${path}`)
+  await script.respond(LEAF)
+  track(script.client.get(path, () => undefined))
+  await script.respond(DATA)
+  const longKeys = spies.flatMap(({ mock }) =>
+    mock.calls.filter(([key]) => typeof key === 'string' && key.endsWith(path)),
+  )
+  expect([replica.view.size, longKeys.length]).toEqual([2, 0])
 })

@@ -1,0 +1,69 @@
+/**
+ * Keeps a registration's session through an outage. If every client gave up its session, the recovered servers would
+ * expire them all at once, and every registered node would disappear.
+ *
+ * Waiting for a server to report the expiry is not enough. Wiped or restored servers may refuse the client without a word,
+ * and the servers may have new addresses or certificates. So a second session checks whether the first still has its node.
+ */
+import type { ApplicationSession } from '../api/application-session.js'
+import type { Client } from '../api/client.js'
+import { SessionClient } from '../api/session-client.js'
+import { isError, ZooKeeperError } from '../error.js'
+import { nodeClock } from './node-clock.js'
+import type { OpenSession } from './sessions.js'
+import { runInSessions } from './sessions.js'
+import { waitForNextState, waitForTime } from './waits.js'
+
+interface Owner {
+  readonly client: Client
+  /** The ephemeral node for whose sake the client keeps its session. */
+  readonly path: string
+  readonly open: OpenSession
+  readonly onRetry: (error: unknown) => void
+}
+
+/** Runs the work, while the owner's client never expires its own session. Closes that client once its node is lost. */
+export const retainSession = async (
+  owner: Owner,
+  stop: AbortSignal,
+  work: (signal: AbortSignal) => Promise<void>,
+): Promise<void> => {
+  const session = SessionClient.sessionOf(owner.client)
+  if (session === undefined) return work(stop)
+  session.channel.retain()
+  const ended = new AbortController()
+  const signal = AbortSignal.any([stop, ended.signal])
+  const [working, watching] = [work(signal), watchOutages(owner, session, signal)]
+  try {
+    // The work's error says why the session has ended, so `watching` counts only if it fails.
+    await Promise.race([working, watching.then(() => working)])
+  } catch (error) {
+    throw stop.aborted && isError(error, 'ABORTED') ? stop.reason : error
+  } finally {
+    ended.abort()
+    await Promise.allSettled([working, watching])
+  }
+}
+
+const watchOutages = async (owner: Owner, session: ApplicationSession, signal: AbortSignal): Promise<void> => {
+  const { client, path, open, onRetry } = owner
+  while (!signal.aborted) {
+    if (client.state !== 'connecting' || client.sessionId === 0n) {
+      await waitForNextState(client, signal)
+      continue
+    }
+    const changed = new AbortController()
+    client.onStateChange(() => changed.abort(), { signal: changed.signal })
+    const outage = AbortSignal.any([signal, changed.signal])
+    onRetry(new ZooKeeperError('CONNECTIONLOSS', 'unsent', { path, reason: session.lastProblem }))
+    // An election must not cost every registration a second session.
+    await waitForTime(nodeClock.nowMs() + session.timeoutMs, outage)
+    await runInSessions(open, (witness, stop) => closeOnceLost(owner, witness, stop), { signal: outage, onRetry })
+  }
+}
+
+/** The witness's session was created after the owner's node, so its server cannot be too far behind to show that node. */
+const closeOnceLost = async ({ client, path }: Owner, witness: Client, signal: AbortSignal): Promise<void> => {
+  for await (const node of witness.follow(path, { signal }))
+    if (node?.stat.ephemeralOwner !== client.sessionId) return client.close()
+}
