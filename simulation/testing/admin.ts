@@ -116,7 +116,13 @@ export class MeteredServer {
       // The connection that sent the word counts too.
       connectionCount: this.clients.size + 1,
       connections: () => this.connections(),
-      own: { id: config.core.self, configuration: committed, clientAddress: undefined, initialConfiguration: () => '' },
+      own: {
+        id: config.core.self,
+        configuration: committed,
+        clientAddress: undefined,
+        initialConfiguration: () => '',
+        sharedSettings: {},
+      },
       configuration: settingsOf(config),
       membership: standalone ? '' : renderConfigurationText(committed),
     }

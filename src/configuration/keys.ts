@@ -42,6 +42,8 @@ interface Details {
   readonly description: string
   /** The variable that sets this key in the container image, and the default of ZooKeeper's official image. */
   readonly image?: readonly [variable: string, byDefault: string]
+  /** Present if all servers should agree on the value. Their reports show it, or only a fingerprint of it. */
+  readonly sharing?: 'value' | 'fingerprint'
 }
 
 /** Returns the value of one key. An empty value counts as unset. */
@@ -51,6 +53,15 @@ export type Key = <A, Default extends A | undefined>(
   byDefault: Default,
   details: Details,
 ) => A | Default
+
+/**
+ * Marks a key on which all servers should agree, because clients would otherwise notice which one leads or serves them.
+ * `zab status` compares those. The other keys name a server's own files and ports, tune it, or are secret.
+ */
+const shared =
+  (key: Key, sharing: NonNullable<Details['sharing']> = 'value'): Key =>
+  (name, syntax, byDefault, details) =>
+    key(name, syntax, byDefault, { ...details, sharing })
 
 export const DYNAMIC_FILE_KEY = 'dynamicConfigFile'
 export const PLAINTEXT_KEY = 'plaintextBeyondLoopback'
@@ -120,19 +131,19 @@ const basicKeys = (key: Key) => ({
       description: 'Listen address for `clientPort`. Defaults to all addresses.',
     }),
   },
-  tickTimeMs: key('tickTime', decimal({ min: 1, max: MAX_TICK_MS }), 3000, {
+  tickTimeMs: shared(key)('tickTime', decimal({ min: 1, max: MAX_TICK_MS }), 3000, {
     description: 'Length of a tick in milliseconds.',
     image: ['ZOO_TICK_TIME', '2000'],
   }),
-  initLimit: key('initLimit', decimal({ min: 1 }), 10, {
+  initLimit: shared(key)('initLimit', decimal({ min: 1 }), 10, {
     description: 'Timeout in ticks for followers to connect and synchronize with the leader. Required in an ensemble.',
     image: ['ZOO_INIT_LIMIT', '5'],
   }),
-  syncLimit: key('syncLimit', decimal({ min: 1 }), 5, {
+  syncLimit: shared(key)('syncLimit', decimal({ min: 1 }), 5, {
     description: 'Timeout in ticks after which a silent leader or follower is disconnected. Required in an ensemble.',
     image: ['ZOO_SYNC_LIMIT', '2'],
   }),
-  leaderSyncLimit: key('leaderSyncLimit', decimal({ min: 0 }), 0, {
+  leaderSyncLimit: shared(key)('leaderSyncLimit', decimal({ min: 0 }), 0, {
     description: 'Replaces `syncLimit` at the leader, if it is larger. Not in Apache ZooKeeper.',
   }),
 })
@@ -168,7 +179,7 @@ const storageKeys = (key: Key) => ({
   preAllocSizeKiB: key('preAllocSize', integerProperty(LOG_INCREMENTS), 4096, {
     description: 'Increment by which a transaction log file grows, in KiB.',
   }),
-  forceSync: key('forceSync', changedOnlyBy('no'), true, {
+  forceSync: shared(key)('forceSync', changedOnlyBy('no'), true, {
     description: 'Fsync writes before acknowledging them. With `no`, a power failure may lose acknowledged writes.',
   }),
   autopurge: {
@@ -205,13 +216,13 @@ const storageKeys = (key: Key) => ({
 
 /** Defines the keys for client sessions and their limits. */
 const clientKeys = (key: Key) => ({
-  minSessionTimeoutMs: key('minSessionTimeout', decimal({ min: -1, why: '-1 means two ticks' }), -1, {
+  minSessionTimeoutMs: shared(key)('minSessionTimeout', decimal({ min: -1, why: '-1 means two ticks' }), -1, {
     description: 'Minimum session timeout in milliseconds. -1 means two ticks.',
   }),
-  maxSessionTimeoutMs: key('maxSessionTimeout', decimal({ min: -1, why: '-1 means twenty ticks' }), -1, {
+  maxSessionTimeoutMs: shared(key)('maxSessionTimeout', decimal({ min: -1, why: '-1 means twenty ticks' }), -1, {
     description: 'Maximum session timeout in milliseconds. -1 means twenty ticks.',
   }),
-  maxClientCnxns: key('maxClientCnxns', decimal(CONNECTIONS), 60, {
+  maxClientCnxns: shared(key)('maxClientCnxns', decimal(CONNECTIONS), 60, {
     description: 'Maximum connections per client address. 0 means unlimited.',
     image: ['ZOO_MAX_CLIENT_CNXNS', '60'],
   }),
@@ -226,18 +237,18 @@ const clientKeys = (key: Key) => ({
       description: 'Number of outstanding requests at which the server stops reading from clients.',
     },
   ),
-  maxBufferBytes: key('jute.maxbuffer', integerProperty(FRAME_SIZES), 1_048_575, {
+  maxBufferBytes: shared(key)('jute.maxbuffer', integerProperty(FRAME_SIZES), 1_048_575, {
     description: 'Maximum size of a client request in bytes.',
   }),
   localSessions: {
-    isEnabled: key('localSessionsEnabled', trueOrFalse, false, {
+    isEnabled: shared(key)('localSessionsEnabled', trueOrFalse, false, {
       description: 'Create new sessions on the local server only, without replicating them.',
     }),
-    isUpgraded: key('localSessionsUpgradingEnabled', trueOrFalse, false, {
+    isUpgraded: shared(key)('localSessionsUpgradingEnabled', trueOrFalse, false, {
       description: 'Make a local session global when it creates an ephemeral node, instead of failing.',
     }),
   },
-  readOnlyMode: key('readonlymode.enabled', booleanProperty, false, {
+  readOnlyMode: shared(key)('readonlymode.enabled', booleanProperty, false, {
     description: 'While there is no quorum, serve clients that allow read-only mode.',
   }),
 })
@@ -299,7 +310,7 @@ const ensembleKeys = (key: Key) => ({
     dynamicFile: key(DYNAMIC_FILE_KEY, anyText, undefined, {
       description: 'Separate file that contains the server lines, groups and weights.',
     }),
-    multiAddress: key('multiAddress.enabled', trueOrFalse, false, {
+    multiAddress: shared(key)('multiAddress.enabled', trueOrFalse, false, {
       description: 'Allow several addresses per server line.',
     }),
     electionAlg: key('electionAlg', decimal({ min: 3, max: 3 }), 3, {
@@ -309,7 +320,7 @@ const ensembleKeys = (key: Key) => ({
       description: 'Validated but not used. The server line determines the role.',
     }),
   },
-  reconfigEnabled: key('reconfigEnabled', trueOrFalse, false, {
+  reconfigEnabled: shared(key)('reconfigEnabled', trueOrFalse, false, {
     description: 'Allow membership changes at run time.',
   }),
   quorumListenOnAllIPs: key('quorumListenOnAllIPs', trueOrFalse, undefined, {
@@ -317,17 +328,17 @@ const ensembleKeys = (key: Key) => ({
       'Bind the quorum and election ports to all addresses, for example behind NAT. If unset, the server does so ' +
       'only [if its name resolves to loopback](operate.md#if-the-name-resolves-to-loopback).',
   }),
-  leaderServes: key('leaderServes', changedOnlyBy('no'), true, {
+  leaderServes: shared(key)('leaderServes', changedOnlyBy('no'), true, {
     description: 'Accept clients while this server is the leader.',
   }),
 })
 
 /** Defines the keys for authentication and ACLs. */
 const accessKeys = (key: Key) => ({
-  skipAcl: key('skipACL', changedOnlyBy('yes'), false, {
+  skipAcl: shared(key)('skipACL', changedOnlyBy('yes'), false, {
     description: 'Disable ACL checks.',
   }),
-  digestAlgorithm: key('DigestAuthenticationProvider.digestAlg', choice(DIGEST_ALGORITHMS), 'sha1', {
+  digestAlgorithm: shared(key)('DigestAuthenticationProvider.digestAlg', choice(DIGEST_ALGORITHMS), 'sha1', {
     description: 'Hash algorithm for the `digest` authentication scheme.',
   }),
   superDigest: key('DigestAuthenticationProvider.superDigest', digestCredential, undefined, {
@@ -340,10 +351,10 @@ const accessKeys = (key: Key) => ({
       'passwords, and all are accepted. The default is `automatic`, a secret that the ensemble draws. Not in Apache ZooKeeper.',
     image: ['ZOO_SESSION_SECRETS', ''],
   }),
-  superUser: key('superUser', anyText, undefined, {
+  superUser: shared(key, 'fingerprint')('superUser', anyText, undefined, {
     description: 'SASL user that has superuser rights when connected to the leader.',
   }),
-  superSubject: key('X509AuthenticationProvider.superUser', anyText, undefined, {
+  superSubject: shared(key, 'fingerprint')('X509AuthenticationProvider.superUser', anyText, undefined, {
     description:
       'Certificate subject, such as `CN=admin,O=example`, that has superuser rights when connected to the leader.',
   }),
@@ -360,13 +371,13 @@ const accessKeys = (key: Key) => ({
     }),
   },
   enforceAuth: {
-    isEnabled: key('enforce.auth.enabled', booleanProperty, false, {
+    isEnabled: shared(key)('enforce.auth.enabled', booleanProperty, false, {
       description: 'Disconnect clients that have not authenticated with one of `enforce.auth.schemes`.',
     }),
-    schemes: key('enforce.auth.schemes', list, [], {
+    schemes: shared(key)('enforce.auth.schemes', list, [], {
       description: 'Schemes that satisfy `enforce.auth.enabled`: any of `digest`, `ip`, `sasl` and `x509`.',
     }),
-    requiresSasl: key('sessionRequireClientSASLAuth', booleanProperty, false, {
+    requiresSasl: shared(key)('sessionRequireClientSASLAuth', booleanProperty, false, {
       description: 'Disconnect clients that have not authenticated with SASL.',
     }),
   },
@@ -396,10 +407,10 @@ const transportKeys = (key: Key) => ({
   clientsMaySpeakTls: key('client.portUnification', booleanProperty, false, {
     description: 'Accept both plaintext and TLS on `clientPort`.',
   }),
-  serversSpeakTls: key('sslQuorum', trueOrFalse, false, {
+  serversSpeakTls: shared(key)('sslQuorum', trueOrFalse, false, {
     description: 'Use TLS between servers.',
   }),
-  serversMaySpeakEither: key('portUnification', trueOrFalse, false, {
+  serversMaySpeakEither: shared(key)('portUnification', trueOrFalse, false, {
     description: 'Accept both plaintext and TLS from other servers.',
   }),
   clientTls: {
@@ -430,17 +441,17 @@ const tlsKeys = (key: Key, prefix: TlsSettings['prefix']) => ({
   cipherSuites: key(`${prefix}ciphersuites`, subsetOf(cipherSuites), [], {
     description: 'IANA names of the allowed cipher suites, in order of preference.',
   }),
-  clientAuth: key(`${prefix}clientAuth`, choice({ none: 'none', want: 'want', need: 'need' }), 'need', {
+  clientAuth: shared(key)(`${prefix}clientAuth`, choice({ none: 'none', want: 'want', need: 'need' }), 'need', {
     description: 'Whether a client certificate is required (`need`), optional (`want`) or not requested (`none`).',
   }),
-  verifiesHost: key(`${prefix}hostnameVerification`, booleanProperty, true, {
+  verifiesHost: shared(key)(`${prefix}hostnameVerification`, booleanProperty, true, {
     description: 'Require the certificate of a server to have its host in subjectAltName.',
   }),
-  verifiesClientHost: key(`${prefix}clientHostnameVerification`, booleanProperty, prefix === 'ssl.quorum.', {
+  verifiesClientHost: shared(key)(`${prefix}clientHostnameVerification`, booleanProperty, prefix === 'ssl.quorum.', {
     description:
       'Require the certificate of a client to have its source IP address. For `ssl.quorum.*`, see [TLS details](#tls-details).',
   }),
-  usesRevocationLists: key(`${prefix}crl`, booleanProperty, false, {
+  usesRevocationLists: shared(key)(`${prefix}crl`, booleanProperty, false, {
     description: 'Reject revoked certificates. The trust store must be a PEM file with a revocation list for each CA.',
   }),
   handshakeTimeoutMs: key(`${prefix}handshakeDetectionTimeoutMillis`, integerProperty(TIMEOUTS), 5000, {
@@ -510,7 +521,7 @@ const monitoringKeys = (key: Key) => ({
     image: ['ZOO_4LW_COMMANDS_WHITELIST', ''],
   }),
   audit: {
-    isEnabled: key('audit.enable', booleanProperty, false, {
+    isEnabled: shared(key)('audit.enable', booleanProperty, false, {
       description: 'Write an audit log in ZooKeeper’s format.',
     }),
     file: key('audit.file', anyText, undefined, {
@@ -536,7 +547,7 @@ export const readKeys = (key: Key) => ({
   ...basicKeys(key),
   ...storageKeys(key),
   ...clientKeys(key),
-  ...nodeKeys(key),
+  ...nodeKeys(shared(key)),
   ...ensembleKeys(key),
   ...accessKeys(key),
   ...transportKeys(key),

@@ -6,10 +6,9 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration } from '../core/configuration.js'
 import { ZERO } from '../core/zxid.js'
-import { ensembleProperties, parseEnsemble } from '../service/configuration/ensemble.js'
+import { parseEnsemble } from '../service/configuration/ensemble.js'
 import type { ConfigurationError, ConfigurationWarning, FileLocation } from '../service/configuration/error.js'
 import type { Entry, Property } from '../service/configuration/properties.js'
-import { renderProperties } from '../service/configuration/properties.js'
 import { HIDDEN } from '../service/secret.js'
 import { parseWholeNumber } from '../service/whole-number.js'
 import { showErrors } from '../wire/json.js'
@@ -153,8 +152,7 @@ const readSettings = (
   const { textOf } = problems
   for (const property of properties) problems.addObjection(property, check(property))
   const { values, entries } = readValues(textOf, problems)
-  const effectiveZooCfg = renderProperties([...entries, ...ensembleProperties(ensemble)])
-  const settings = settingsOf(values, ensemble, effectiveZooCfg)
+  const settings = settingsOf(values, ensemble, entries)
   checkValues(values, problems)
   if (!settings.standalone) requireLimits(values, problems)
   const excuseOf = (key: string): string | undefined => excuseFor(key, textOf, settings)

@@ -72,6 +72,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
       configuration: committed,
       clientAddress: configuration.clientAddress,
       initialConfiguration: () => configuration.effectiveZooCfg,
+      sharedSettings: configuration.shared,
     },
     configuration: configurationLines(configuration, committed, disk),
     membership: configuration.standalone ? '' : renderConfigurationText(committed),

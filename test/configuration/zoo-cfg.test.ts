@@ -15,6 +15,7 @@ const THREE = ['server.1=a:2888:3888', 'server.2=b:2888:3888', 'server.3=c:2888:
 const DEFAULTS: Settings = {
   ensemble: { version: { epoch: 0, counter: 0 }, members: [], quorums: { kind: 'Majority', voters: [] } },
   effectiveZooCfg: expect.any(String),
+  shared: expect.any(Object),
   serverId: undefined,
   ensembleId: undefined,
   standalone: true,

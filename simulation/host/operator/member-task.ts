@@ -1,6 +1,6 @@
 /**
  * One operator at one task. The operator repeats an interrupted command, and follows each remedy of
- * src/operator/members/refusal.ts literally. No remedy restarts a running server or edits a file.
+ * src/operator/members/refusal.ts literally. Only one remedy edits a file, and restarts the new server.
  */
 import { isLeft, isRight } from 'fp-ts/lib/Either.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
@@ -12,6 +12,7 @@ import type { Interruption, MemberTask } from '../schedule/schedule.js'
 import { pick } from '../../world/random.js'
 import { reportBreach } from './commits.js'
 import { foldersIn, OUT } from './folders.js'
+import { setTimeouts, stop } from './operator.js'
 import { MemberRun, type Setting } from './member-run.js'
 
 /** The time that the operator takes before repeating a command. */
@@ -122,7 +123,8 @@ export class Task {
   private async remedy(change: Change, refusal: Refusal): Promise<Change | undefined> {
     const { ensemble, formerMembers, hasColleague } = this.setting
     const addition = change.kind === 'Add' ? change : undefined
-    if (addition && this.begun.has(change) && !isTransient(refusal) && !hasColleague)
+    const canContinue = isTransient(refusal) || refusal.code === 'other-settings'
+    if (addition && this.begun.has(change) && !canContinue && !hasColleague)
       reportBreach(ensemble, `cannot continue an addition that it has begun, and refuses with ${refusal.code}`)
     switch (refusal.code) {
       case 'no-leader':
@@ -131,6 +133,8 @@ export class Task {
       case 'voter-down':
         await this.repairVoter(refusal.member.id)
         return change
+      case 'other-settings':
+        return (await this.alignTimeouts(refusal)) ? change : { kind: 'Remove', id: refusal.member.id }
       case 'too-few-voters':
         await this.complete(this.addition('participant'))
         // A sole voter has refused that too.
@@ -185,6 +189,22 @@ export class Task {
     if (workstation === original || ensemble.members().some(isKnown)) return
     await workstation.receive(original.directory)
     folders.watch(workstation)
+  }
+
+  /** Gives the new server the timeouts of a voter. Returns false if it cannot be restarted now. */
+  private async alignTimeouts({
+    drift,
+    member,
+  }: Extract<Refusal, { readonly code: 'other-settings' }>): Promise<boolean> {
+    const { ensemble } = this.setting
+    if (!ensemble.hasChangedTimeouts)
+      reportBreach(ensemble, `finds a difference in ${drift[0]?.key}, although there is none`)
+    const [server, voter] = ensemble.select([member.id]).concat(ensemble.select(drift[0]?.values.at(-1)?.servers ?? []))
+    if (server === undefined || voter === undefined || server.isMissing) return false
+    await stop(ensemble, { group: [server.id], how: 'kill' })
+    const isAligned = setTimeouts(ensemble, server, voter.timeouts)
+    startIfStopped(server)
+    return isAligned
   }
 
   private async repairVoter(id: ServerId): Promise<void> {

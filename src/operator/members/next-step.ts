@@ -7,6 +7,7 @@
  */
 import { isReplicated, type Member, type ServerId } from '../../core/configuration.js'
 import { type Address, isSameHost } from '../../service/configuration/host.js'
+import { driftOf } from '../survey/drift.js'
 import { isCurrent, type LiveEnsemble, memberIn, reportOf, standingOf, votersBesides } from './live-ensemble.js'
 import type { Refusal } from './refusal.js'
 
@@ -116,6 +117,8 @@ const addStep = (addition: Addition, live: LiveEnsemble, { replacements, site }:
   if (obstacle !== undefined) return refuse(obstacle)
   if (newcomer === undefined) return enlistStep(addition, old, live)
   if (newcomer.role === addition.role) return old === undefined ? finalStep(live) : removeStep(old, live)
+  const difference = checkSettings(newcomer, staying, live)
+  if (difference !== undefined) return refuse(difference)
   return old !== undefined && standingOf(live, old) === 'Down' ? removeStep(old, live) : { kind: 'Promote', newcomer }
 }
 
@@ -169,6 +172,13 @@ const checkSite = (
   const member = site.neighbours.find((each) => each.id !== old?.id || standingOf(live, each) !== 'Down')
   if (member !== undefined && !isNamed) return { code: 'alias', member }
   return site.isOccupied ? { code: 'address-in-use', address } : undefined
+}
+
+/** A voter may become the leader, whose settings then apply to all. An old copy of the directory gives it outdated ones. */
+const checkSettings = (newcomer: Member, voters: readonly Member[], live: LiveEnsemble): Refusal | undefined => {
+  const configuredOf = ({ id }: Member) => ({ id, settings: reportOf(live, id)?.settings })
+  const drift = driftOf(configuredOf(newcomer), voters.map(configuredOf))
+  return drift.length === 0 ? undefined : { code: 'other-settings', member: newcomer, drift }
 }
 
 const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsemble): ChangeStep => {

@@ -1,6 +1,7 @@
 /** The reasons for which `zab member` stops, each with its remedy. */
 import type { Member, ServerId } from '../../core/configuration.js'
 import { type Address, showAddress } from '../../service/configuration/host.js'
+import { type Drift, showDrift } from '../survey/drift.js'
 
 export type Refusal =
   | { readonly code: 'no-leader' | 'not-reconfigurable' | 'sole-voter' | 'withdrawn' }
@@ -10,6 +11,7 @@ export type Refusal =
     }
   | { readonly code: 'other-role' | 'name-in-use'; readonly old: Member }
   | { readonly code: 'not-successor'; readonly member: Member; readonly old: Member }
+  | { readonly code: 'other-settings'; readonly member: Member; readonly drift: readonly Drift[] }
   | { readonly code: 'address-in-use'; readonly address: Address }
   | { readonly code: 'not-member' | 'unknown-server'; readonly id: ServerId }
   | { readonly code: 'unrecorded'; readonly member: Member; readonly problem: string }
@@ -79,6 +81,12 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
       return refusal.old.role === 'observer'
         ? `${nameOf(refusal.old)} is an observer. To replace it with an observer, add --observer. To get a voter instead, run ${zab} member remove ${refusal.old.id}, and omit --replace`
         : `${nameOf(refusal.old)} is a voter. To replace it, omit --observer`
+    case 'other-settings':
+      return (
+        `${nameOf(refusal.member)} stays an observer, because its settings differ from those of every voter: ${refusal.drift.map(showDrift).join('; ')}. ` +
+        "This directory may be an old copy. Put the voters' values into its source/settings.cfg, and into zoo.cfg on the new host. " +
+        `Restart that server, ${THEN_REPEAT}`
+      )
     case 'name-in-use':
       return `${nameOf(refusal.old)} still serves under that name. Give the new host a new name`
     case 'unrecorded':

@@ -144,6 +144,20 @@ const startServers = ifSilent('Down', (subject, { leader, sightings }, ids) => {
         'If its disk is an old copy, start nothing, and follow docs/runbook.md#replace-a-disk'
 })
 
+/** A colleague may have replaced a host since the operator's client file was written. */
+const refreshAddresses: AdviceRule = ({ leader, sightings }) => {
+  const silent = sightings.filter(({ id, isGiven, role }) => isGiven && id === undefined && role === undefined)
+  if (leader === undefined || silent.length === 0 || sightings.some(({ expected }) => expected.length > 0))
+    return undefined
+  const addresses = silent.map(({ address }) => showAddress(address)).join(', ')
+  return {
+    servers: [],
+    text:
+      `all members have responded, so no member is at ${addresses}. If your client file lists a former member, run ` +
+      '"zab member refresh", which updates it. Otherwise, correct or omit the address',
+  }
+}
+
 // --- The table
 
 const askAgain: AdviceRule = () => ({
@@ -164,6 +178,7 @@ const STEPS = [
   ['start-servers', startServers],
   ['connect-peers', connectPeers],
   ['follow-remedy', followRemedy],
+  ['refresh-addresses', refreshAddresses],
   ['ask-again', askAgain],
 ] as const satisfies readonly (readonly [string, AdviceRule])[]
 

@@ -2,6 +2,7 @@
 import { type Either, getOrElse, isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { NOT_SERVING } from '../../admin/commands.js'
 import { type Load, type Report, REPORT_WORD, reportCodec } from '../../admin/report.js'
+import { type SharedSettings, sharedSettingsOf } from '../../configuration/shared-settings.js'
 import { type Configuration, type Member, type ServerId, staticConfiguration } from '../../core/configuration.js'
 import { type Address, isLoopbackHost, isWildcardHost, showAddress } from '../../service/configuration/host.js'
 import { configurationFrom } from '../../service/configuration/text.js'
@@ -26,6 +27,7 @@ export interface Statement {
   /** The committed configuration, and then any pending one. */
   readonly configurations?: readonly Configuration[]
   readonly load?: Load | undefined
+  readonly settings?: SharedSettings | undefined
   /** Apache ZooKeeper sends no report. */
   readonly report?: Report
 }
@@ -106,14 +108,16 @@ const ask = async (address: Address, access: Access): Promise<Statement> => {
       return {
         ...report.right,
         ...identify(summary, report.right.id, report.right.configurations),
+        settings: report.right.settings ?? settingsIn(await send('conf')),
         report: report.right,
       }
   }
   if (summary.version === undefined) return summary
   if (summary.role === 'standalone') return { ...summary, ...identify(summary, 1, []) }
-  const membership = membershipIn(await send('conf')) ?? (await access.readMembership(address))
+  const conf = await send('conf')
+  const membership = membershipIn(conf) ?? (await access.readMembership(address))
   const identity = membership && identify(summary, membership.id, [membership.text])
-  return { ...summary, ...identity, load: loadIn(await send('mntr')) }
+  return { ...summary, ...identity, settings: settingsIn(conf), load: loadIn(await send('mntr')) }
 }
 
 const identify = ({ role }: Statement, id: ServerId, texts: readonly string[]) => ({
@@ -156,6 +160,9 @@ const valueIn = (text: string, prefix: string): string | undefined =>
     .split('\n')
     .find((line) => line.startsWith(prefix))
     ?.slice(prefix.length)
+
+/** `conf` has only the timeouts and one limit, and only if its word is enabled. */
+const settingsIn = (conf: string): SharedSettings => sharedSettingsOf((key) => valueIn(conf, `${key}=`))
 
 const membershipIn = (conf: string): Membership | undefined => {
   const id = Number(valueIn(conf, 'serverId='))

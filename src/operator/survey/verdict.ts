@@ -4,6 +4,7 @@ import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../core/quoru
 import * as Zxids from '../../core/zxid.js'
 import { serversOf } from '../../server/reason.js'
 import { showAddress } from '../../service/configuration/host.js'
+import { type Drift, driftAmong } from './drift.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
 import {
   acceptsPublicPasswords,
@@ -48,6 +49,8 @@ export interface Verdict {
   /** Whether only its owner can resume a session that opens now. */
   readonly protectsNewSessions: Answer
   readonly findings: readonly Finding[]
+  /** The shared settings that differ. They are no findings, because every rolling change has some. */
+  readonly drift: readonly Drift[]
   /** Null if there are no findings. */
   readonly nextStep: NextStep | null
 }
@@ -88,7 +91,8 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
   const nextStep = nextStepOf({ sightings, servers, leader, findings })
   const result = worst?.result ?? 'held'
   const protectsNewSessions = protectionOf(servers, rows)
-  return { result, servers: rows, ...outlook, overloadedByStop, protectsNewSessions, findings, nextStep }
+  const drift = driftAmong(servers)
+  return { result, servers: rows, ...outlook, overloadedByStop, protectsNewSessions, findings, drift, nextStep }
 }
 
 /** A server that is not ready may not have learned the ensemble's secret yet, or may return with other settings. */

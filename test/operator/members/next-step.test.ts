@@ -48,6 +48,7 @@ const FIVE = [1, 2, 3, 4, 5]
 const FOUR = [1, 2, 3, 4]
 const OUTDATED = { configurations: [textOf({ version: 4 })] }
 const UNWRITTEN = { linesProblem: 'EROFS' }
+const SLOW = { settings: { tickTime: '9000', syncLimit: '5' } }
 const blockedTo = (id: number) => ({ paths: FIVE.map((to) => ({ to, problem: to === id ? 'blocked' : undefined })) })
 
 it.each<[string, Change, Situation, string]>([
@@ -72,6 +73,16 @@ it.each<[string, Change, Situation, string]>([
   ['refuses the name of a silent voter', add('h3', 3), { silent: [3] }, 'name-in-use'],
 
   ['waits for an observer that reports a problem', add('h4'), { observers: [4], 4: { problem: 'disk' } }, 'Await 4'],
+  ['promotes no server with other settings', add('h4'), { observers: [4], 4: SLOW }, 'other-settings 4'],
+  ['keeps a dead voter in that case', add('h4', 3), { observers: [4], down: [3], 4: SLOW }, 'other-settings 4'],
+  ['promotes with the new value of a rolling change', add('h4'), { observers: [4], 2: SLOW, 4: SLOW }, 'Promote 4'],
+  ['promotes with its old value', add('h4'), { observers: [4], 1: SLOW, 2: SLOW }, 'Promote 4'],
+  [
+    'promotes a server that reports no settings',
+    add('h4'),
+    { observers: [4], 4: { settings: undefined } },
+    'Promote 4',
+  ],
   ['waits for a path to the observer', add('h4'), { observers: [4], 2: blockedTo(4) }, 'Await 4'],
   ['waits for a path from the observer', add('h4'), { observers: [4], 4: blockedTo(2) }, 'Await 4'],
   ['waits for untested paths', add('h4'), { observers: [4], 4: { paths: [] } }, 'Await 4'],

@@ -12,6 +12,11 @@ it.each<[Refusal, isTransient: boolean, readonly Value[]]>([
   [{ code: 'sole-voter' }, false, ['#restore']],
   [{ code: 'withdrawn' }, false, ['erase']],
   [{ code: 'not-successor', member, old }, false, [4, 'h2', 'zab member remove 2']],
+  [
+    { code: 'other-settings', member, drift: [{ key: 'tickTime', values: [{ value: '9', servers: [4] }] }] },
+    false,
+    ['tickTime', 9, 'settings.cfg'],
+  ],
   [{ code: 'alias', member }, false, [4, 'ports']],
   [{ code: 'address-in-use', address: { host: 'h5', port: 2281 } }, false, ['h5:2281']],
   [{ code: 'not-member', id: 9 }, false, [9, '--replace']],

@@ -26,6 +26,7 @@ interface Setup {
   readonly apache?: readonly number[]
   /** The watches of each Apache ZooKeeper server. Without them, it refuses `mntr`. */
   readonly watches?: number
+  readonly apacheTickTime?: number
   /** The zxid in the response to `srvr`. */
   readonly zxid?: string
   readonly [id: number]: Partial<Report>
@@ -46,6 +47,7 @@ const accessTo = (setup: Setup): Access => {
     if (word === REPORT_WORD && id !== setup.withoutReport) return JSON.stringify(report)
     const version = apache.includes(id) ? '3.9.6' : report.version
     if (word === 'srvr') return `Zookeeper version: ${version}\nZxid: ${setup.zxid ?? ''}\nMode: ${role}\n`
+    if (word === 'conf' && apache.includes(id)) return `dataDir=/${id}\ntickTime=${setup.apacheTickTime ?? 2000}\n`
     if (word !== 'mntr' || watches === undefined) return ''
     return `zk_approximate_data_size\t9\nzk_znode_count\t5\nzk_num_alive_connections\t1\nzk_watch_count\t${watches}\n`
   }
@@ -323,7 +325,7 @@ it.each<[string, Setup, action: string | undefined, servers: readonly number[] |
   ['a voter is down beside an observer', observed(2), 'start-servers', [2], ['#replace-a-host']],
   ['nothing leads', { 1: NO_VOTES, errors: refusedAt(3) }, 'start-servers', [3], [NO_LEADER]],
   ['no server responds', { errors: refusedAt(1, 4) }, 'start-servers', [], ['h1:2181, h4:2181']],
-  ['only a given address is down', { errors: refusedAt(4) }, 'ask-again', [], ['#check-the-ensemble']],
+  ['only a given address is down', { errors: refusedAt(4) }, 'refresh-addresses', [], ['#check-the-ensemble']],
   ['no certificate is trusted', { errors: { 1: FOREIGN, 4: FOREIGN } }, 'match-certificates', [], ['#connect-clients']],
   ['one certificate is foreign', { errors: { 2: FOREIGN } }, 'match-certificates', [2], [2, '#renew-the-certificates']],
   ['a certificate has expired', { errors: { 2: 'certificate expired' } }, 'renew-certificates', [2], ['runbook.md']],
@@ -347,4 +349,22 @@ it.each<[string, Setup, action: string | undefined, servers: readonly number[] |
 it('suspects no missed addition if the operator has named the silent voter', async () => {
   const { findings } = await verdictFor({ 3: BEFORE, unreachable: 2 }, 2, 3)
   expect(findings.map(({ check }) => check)).not.toContain('members')
+})
+
+it('warns about each shared setting that differs, and still lets every server stop', async () => {
+  const verdict = await verdictFor({ 3: { settings: { tickTime: '500', syncLimit: '5' } } }, 1)
+  const values = [
+    { value: '2000', servers: [1, 2] },
+    { value: '500', servers: [3] },
+  ]
+  expect(verdict).toMatchObject({ result: 'held', mayStop: [1, 2, 3], drift: [{ key: 'tickTime', values }] })
+  expect(showVerdict(verdict)).toEqual(messageWith('tickTime', 500, 2000))
+})
+
+it.each([
+  [2000, []],
+  [500, ['tickTime']],
+])('compares the tickTime %i of Apache ZooKeeper', async (apacheTickTime, keys) => {
+  const { drift } = await verdictFor({ apache: [3], apacheTickTime, watches: 0 }, 1)
+  expect(drift.map(({ key }) => key)).toEqual(keys)
 })

@@ -1,6 +1,7 @@
 /** Formats the verdict of `zab status` for people. */
 import { serversOf } from '../../../src/server/reason.js'
 import { plainLine } from '../../../src/wire/plain-text.js'
+import { showDrift } from '../../../src/operator/survey/drift.js'
 import { type Finding, splitRemedy } from '../../../src/operator/survey/findings.js'
 import type { Row, Verdict } from '../../../src/operator/survey/verdict.js'
 import { alignColumns } from '../../../src/text/tables.js'
@@ -10,8 +11,12 @@ const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
 const WHY_UNPROTECTED =
   ', until all members have joined with Zab 0.2.0 or later, and none has `public` in sessionSecrets'
 
+const IF_SETTINGS_DIFFER =
+  'Unless you are changing these settings now, make them equal, as in docs/operate.md#change-a-setting'
+
 /** Returns a table of the servers, the findings, the three answers and the next step. */
 export const showVerdict = ({
+  drift,
   findings,
   mayStop,
   nextStep,
@@ -24,6 +29,8 @@ export const showVerdict = ({
     ...tableOf(servers),
     '',
     ...showFindings(findings),
+    ...drift.map((each) => `warning: ${showDrift(each)} [settings]`),
+    ...(drift.length === 0 ? [] : [IF_SETTINGS_DIFFER]),
     `Protects new sessions: ${protectsNewSessions}${protectsNewSessions === 'no' ? WHY_UNPROTECTED : ''}`,
     `Survives the loss of its leader: ${survivesLeaderLoss}`,
     `May be stopped now: ${showStops(mayStop, overloadedByStop)}`,

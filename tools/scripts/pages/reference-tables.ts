@@ -24,8 +24,8 @@ export const configurationTables = (): Tables => ({
   effective: markdownTable(
     ['Key', 'Default', 'Description'],
     // The page explains that the `ssl.quorum.` keys mirror the `ssl.` keys.
-    ROWS.filter(({ name }) => !name.startsWith('ssl.quorum.')).map(({ name, byDefault, description }) => [
-      `\`${name}\``,
+    ROWS.filter(({ name }) => !name.startsWith('ssl.quorum.')).map(({ name, byDefault, description, sharing }) => [
+      `\`${name}\`${sharing === undefined ? '' : '†'}`,
       byDefault === '' ? '' : `\`${byDefault}\``,
       description,
     ]),
