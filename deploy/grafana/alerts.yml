@@ -63,13 +63,22 @@ groups:
           summary: '{{ $labels.instance }} cannot write snapshots, so its transaction log and its startup time keep growing'
           remedy: Check for a full disk. The snapshot.failed log line contains the error.
 
+      - alert: ZabSettingsDiffer
+        # Every rolling change has a difference for a while.
+        expr: count by (job, key) (count by (job, key, value) (zab_setting_info)) > 1
+        for: 2h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.job }}: the servers have differed in {{ $labels.key }} for two hours'
+          remedy: Run zab status, which shows the values. See "Change a setting" in docs/operate.md.
+
       - alert: ZabBackupOld
-        # The timer saves one backup per day, and tries again each hour. A server without the timer lacks the metric.
+        # The timer saves one backup per day, and tries again each hour. The age is +Inf while its last run has failed.
         expr: zab_backup_age_seconds > 26 * 3600
         for: 2h
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} has no backup of the last 26 hours'
+          summary: '{{ $labels.instance }} has no backup of the last 26 hours, or its backups keep failing'
           remedy: Read journalctl -u zab-backup on that host. See "Daily backups" in docs/monitoring.md.
 
       - alert: ZabFollowerBehind

@@ -184,9 +184,12 @@ export const ADDITIONAL_METRICS: readonly Family[] = [
     'Expiry of each certificate, CA and revocation list in use, as Unix time.',
     ({ view }) => view.expiries().map(({ atMs, ...labels }) => ({ labels, value: atMs / MS_PER_SECOND })),
   ),
+  gauge('zab_setting_info', 'Always 1. The labels give a setting that all servers should share.', ({ view }) =>
+    Object.entries(view.own.sharedSettings).map(([key, value]) => ({ labels: { key, value }, value: 1 })),
+  ),
   gauge(
     'zab_backup_age_seconds',
-    'Age of the newest daily backup, or +Inf if there is none. Absent without a directory for daily backups.',
+    'Age of the newest daily backup, or +Inf if there is none or the last attempt has failed. Absent if none is expected.',
     ({ backupAgeMs }) => (backupAgeMs === undefined ? [] : [{ value: backupAgeMs / MS_PER_SECOND }]),
   ),
   gauge('process_start_time_seconds', 'Unix time at which the process started.', ({ process }) => [

@@ -79,6 +79,22 @@ tests:
           - { labels: '{alertname="ZabBackupOld",instance="a"}', value: 1 }
           - { labels: '{alertname="ZabBackupOld",instance="b"}', value: 1 }
 
+  # A rolling change of syncLimit takes an hour. Server b keeps another tickTime, and so does another ensemble.
+  - name: settings
+    interval: 5m
+    input_series:
+      - { series: 'zab_setting_info{job="zab",instance="a",key="syncLimit",value="5"}', values: '1x40' }
+      - { series: 'zab_setting_info{job="zab",instance="b",key="syncLimit",value="3"}', values: '1x12 stale' }
+      - { series: 'zab_setting_info{job="zab",instance="b",key="syncLimit",value="5"}', values: '_x13 1x27' }
+      - { series: 'zab_setting_info{job="zab",instance="a",key="tickTime",value="500"}', values: '1x40' }
+      - { series: 'zab_setting_info{job="zab",instance="b",key="tickTime",value="2000"}', values: '1x40' }
+      - { series: 'zab_setting_info{job="zab2",instance="c",key="tickTime",value="1000"}', values: '1x40' }
+    promql_expr_test:
+      - expr: group by (alertname, job, key) (max_over_time(ALERTS{alertstate="firing"}[200m]))
+        eval_time: 200m
+        exp_samples:
+          - { labels: '{alertname="ZabSettingsDiffer",job="zab",key="tickTime"}', value: 1 }
+
   - name: a disk that hangs until the server exits
     interval: 15s
     input_series:

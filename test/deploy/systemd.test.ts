@@ -1,9 +1,10 @@
 /** Checks the syntax and the hardening of the systemd units with systemd-analyze. */
 import { spawnSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { backupDirectoryOf } from '../../src/admin/daily-backups.js'
+import { BACKUP_DIRECTORY_VARIABLE, backupAgeMs, backupDirectoryOf, nameOf } from '../../src/admin/daily-backups.js'
+import { ZERO } from '../../src/core/zxid.js'
 import { ROOT } from '../support/server-process.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 
@@ -52,6 +53,31 @@ it('the timer starts and stops with the server, and triggers the backup', () => 
   const server = dump(UNIT)
   for (const dependency of ['Wants', 'ConsistsOf']) expect(server).toContain(`${dependency}: zab-backup.timer `)
   expect(dump(TIMER)).toContain('Triggers: zab-backup.service ')
+})
+
+it('both services name the directory of the backups, so that it does not depend on dataDir', () => {
+  for (const unit of [UNIT, BACKUP])
+    expect(dump(unit)).toContain(`Environment: ${BACKUP_DIRECTORY_VARIABLE}=${backupDirectoryOf('/var/lib/zab')}\n`)
+})
+
+it("the manual's copy of the backups is valid, and its failure makes their age infinite until it succeeds", () => {
+  const [, override = ''] =
+    /```ini\n(\[Service\][^`]+)/.exec(readFileSync(join(ROOT, 'docs/monitoring.md'), 'utf8')) ?? []
+  const service = readFileSync(BACKUP, 'utf8')
+  const directory = temporaryDirectory()
+  writeFileSync(join(directory, 'copy.service'), service + override)
+  expect([override.includes('ExecStartPost='), analyze('verify', join(directory, 'copy.service')).status]).toEqual([
+    true,
+    0,
+  ])
+  writeFileSync(join(directory, nameOf({ number: 1, atMs: 0, zxid: ZERO, id: 'a', isEarlier: false })), '')
+  const [, script = ''] = /^ExecStopPost=\/bin\/sh -c '(.*)'$/m.exec(service) ?? []
+  const ages = ['success', 'exit-code', 'timeout', 'success'].map((result) => {
+    const env = { ...process.env, [BACKUP_DIRECTORY_VARIABLE]: directory, SERVICE_RESULT: result }
+    spawnSync('/bin/sh', ['-c', script.replaceAll('$$', '$')], { env })
+    return backupAgeMs(readdirSync(directory), 'a', 5)
+  })
+  expect(ages).toEqual([5, Infinity, Infinity, 5])
 })
 
 // Each restart of the server also restarts the timer.

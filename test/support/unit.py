@@ -20,7 +20,7 @@ USER = options['user']
 
 # These settings concern the life cycle, or forbid operations that need a capability or that Node never uses.
 IGNORED = '''
-    Type NotifyAccess ExecStart TimeoutStartSec TimeoutStopSec Restart RestartSec RestartPreventExitStatus
+    Type NotifyAccess ExecStart ExecStopPost TimeoutStartSec TimeoutStopSec Restart RestartSec RestartPreventExitStatus
     ProtectClock ProtectControlGroups ProtectHostname ProtectKernelLogs ProtectKernelModules ProtectKernelTunables
     LockPersonality RemoveIPC RestrictRealtime RestrictSUIDSGID OOMScoreAdjust Nice
 '''.split()
@@ -28,7 +28,7 @@ IGNORED = '''
 # This program reads the values of these settings.
 VARIABLE = '''
     StateDirectory StateDirectoryMode ReadWritePaths ProtectProc ProcSubset LimitNOFILE UMask
-    RestrictAddressFamilies SystemCallFilter SystemCallErrorNumber
+    RestrictAddressFamilies SystemCallFilter SystemCallErrorNumber Environment
 '''.split()
 
 # This program implements only one value of these settings.
@@ -276,5 +276,6 @@ drop_privileges()
 for ignored in [signal.SIGPIPE, signal.SIGXFSZ]:
     signal.signal(ignored, signal.SIG_DFL)
 environment = {name: value for name, value in os.environ.items() if name == 'PATH' or name.startswith('ZAB_')}
+environment |= dict(assignment.split('=', 1) for assignment in words('Environment'))
 restrict_calls(calls)
 os.execvpe(sys.argv[2], sys.argv[2:], environment)

@@ -1,22 +1,27 @@
 /** Saves a server's backup of the day, and deletes the surplus. The timer calls it each hour. retention.ts has the rules. */
 import * as path from 'node:path'
 import { type Either, isRight, left, right } from 'fp-ts/lib/Either.js'
-import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, idInName, nameOf } from '../../admin/daily-backups.js'
+import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, nameOf, seriesIdOf } from '../../admin/daily-backups.js'
+import * as Zxids from '../../core/zxid.js'
 import type { Files, Host } from '../../host/host.js'
-import { historyIdIn } from '../../server/peers/history-id.js'
+import { sleep } from '../../host/runtime/wait.js'
 import { StorageFailure } from '../../storage/error.js'
 import { type BackupHost, directorySource, type OnPart, removeParts, withVerifiedPart } from './back-up.js'
 import { type Backup, readBackup } from './backup-file.js'
 import { BackupError, type BackupFailure, failureOf } from './failure.js'
-import type { DirectorySource } from './read-directory.js'
+import { type DirectorySource, readDirectory, readStandaloneSecret } from './read-directory.js'
 import { type AskOwner, requireReady } from './readiness.js'
 import { withReserve } from './reserve.js'
-import { endedBy, surplusOf, todaysBackup } from './retention.js'
+import { endedBy, successorOf, surplusOf, todaysBackup } from './retention.js'
 
 export interface DailyTask extends Omit<DirectorySource, 'allowsIncomplete'> {
   readonly askOwner: AskOwner
   /** The number of backups to keep, which is at least 1. */
   readonly count: number
+  /** The directory of the backups. The default lies beside dataDir. */
+  readonly directory?: string | undefined
+  /** The time to wait for a running server to become ready. */
+  readonly waitMs?: number | undefined
   readonly onPart?: OnPart
 }
 
@@ -38,10 +43,11 @@ export const backUpDaily = async (
   host: BackupHost & Pick<Host, 'lock'>,
   task: DailyTask,
 ): Promise<Either<BackupFailure, DailyResult>> => {
-  const directory = backupDirectoryOf(dataDirOf(task))
+  const { directory = backupDirectoryOf(dataDirOf(task)) } = task
   try {
     // The directory tells the server that backups are expected, so it must exist even if none ever succeeds.
     await makeBackupDirectory(host.files, directory, dataDirOf(task))
+    await waitWhileUnready(task)
     await expectReady(task)
     const lock = await host.lock([directory])
     const guarded = { ...host, files: withReserve(host.files, directory) }
@@ -64,6 +70,13 @@ const makeBackupDirectory = async (files: Files, directory: string, dataDir: str
   if (isNew) await files.copyAccess(dataDir, directory).catch(() => undefined)
 }
 
+const POLL_MS = 5000
+
+const waitWhileUnready = async ({ askOwner, waitMs = 0 }: DailyTask): Promise<void> => {
+  for (let leftMs = waitMs; leftMs > 0 && (await askOwner()).kind === 'NotReady'; leftMs -= POLL_MS)
+    await sleep(Math.min(leftMs, POLL_MS))
+}
+
 const expectReady = async (task: DailyTask): Promise<void> => {
   const failure = requireReady(dataDirOf(task), await task.askOwner())
   if (failure !== undefined) throw new BackupError(failure)
@@ -76,10 +89,7 @@ const update = async (host: BackupHost, task: DailyTask, directory: string): Pro
   await removeParts(files, path.join(directory, UNFINISHED))
   const before = dailyBackupsIn(await files.list(directory))
   const today = todaysBackup(before, Date.now())
-  // Only a verified backup may push out another, and this one may be a partial copy from another host.
-  const isDone =
-    today !== undefined &&
-    (surplusOf(before, task.count).length === 0 || (await readBackup(host, locate(today)).then(isRight, () => false)))
+  const isDone = today !== undefined && (await isOwnBackup(host, task, locate(today), today))
   const { entry, saved } = isDone ? { entry: today, saved: undefined } : await add(host, task, directory, before)
   // The newest name must be durable before an old one goes, even if a killed run has given it.
   await files.syncDirectory(directory)
@@ -88,6 +98,34 @@ const update = async (host: BackupHost, task: DailyTask, directory: string): Pro
   for (const file of deleted) await files.remove(file)
   return { file: locate(entry), saved, deleted, earlier: backups.filter(({ isEarlier }) => isEarlier).map(locate) }
 }
+
+const readSource = <A>(reading: Promise<A>): Promise<A> =>
+  reading.catch((thrown: unknown) => Promise.reject(new BackupError(failureOf('source', thrown))))
+
+/** Returns whether the file is what its name says, and has this server's history. It holds one tree at a time. */
+const isOwnBackup = async (
+  host: BackupHost,
+  task: DailyTask,
+  file: string,
+  { id, zxid }: DailyBackup,
+): Promise<boolean> => {
+  const secret = await readSource(readStandaloneSecret(host, task.location))
+  const hasId = (database: Backup['database']): boolean => seriesIdOf(database, secret) === id
+  const isWhole = await readBackup(host, file).then(
+    (read) => isRight(read) && Zxids.equals(read.right.zxid, zxid) && hasId(read.right.database),
+    () => false,
+  )
+  return isWhole && (await readSource(readDirectory(host, { ...task, allowsIncomplete: false })).then(hasId))
+}
+
+const sharedWith = (directory: string, otherId: string): BackupError =>
+  new BackupError({
+    side: 'target',
+    code: 'shared',
+    text:
+      `${directory}: data with the id ${otherId} has continued the backups of this server, so two ensembles seem to share ` +
+      'this directory. Give each its own. If the other one is gone, move its backups elsewhere',
+  })
 
 /** Saves and verifies a backup. If it begins another history, first marks the existing ones as earlier. */
 const add = (
@@ -101,8 +139,10 @@ const add = (
   const start = { number: (backups.at(-1)?.number ?? 0) + 1, atMs: Date.now(), isEarlier: false }
   const publish = async (part: string, saved: Backup) => {
     await expectReady(task)
-    const historyId = historyIdIn(saved.database)
-    const entry = { ...start, zxid: saved.zxid, id: historyId && idInName(historyId) }
+    const id = seriesIdOf(saved.database, await readSource(readStandaloneSecret(host, task.location)))
+    const successor = successorOf(id, backups)
+    if (successor !== undefined) throw sharedWith(directory, successor)
+    const entry = { ...start, zxid: saved.zxid, id }
     // The newest goes last, so that the next run continues after a crash.
     for (const ended of endedBy(entry, backups)) {
       await files.rename(locate(ended), locate({ ...ended, isEarlier: true }))

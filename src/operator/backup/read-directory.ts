@@ -8,6 +8,7 @@ import type { LogEvent } from '../../server/log-event.js'
 import { configurationIn } from '../../service/configuration/data.js'
 import { renderConfigurationText } from '../../service/configuration/text.js'
 import { type Database, withConfigurationText } from '../../service/database.js'
+import type { AutomaticSecret } from '../../service/session-key.js'
 import type { FileSystem } from '../../host/file-system.js'
 import type { Directories } from '../../storage/cleaning.js'
 import { withFile } from '../../storage/file-operations.js'
@@ -32,6 +33,8 @@ export interface DirectorySource {
   /** If true, evidence of missing writes causes a warning instead of an error. */
   readonly allowsIncomplete: boolean
   readonly warn: (text: string) => void
+  /** Called if Apache ZooKeeper has written the files last. */
+  readonly onApacheFiles?: (() => void) | undefined
 }
 
 /** The ensemble id in the superblock while a restore replaces the files. */
@@ -50,6 +53,16 @@ export const readDirectory = (
 ): Promise<Database> =>
   withFrozenFiles(disk, [source.location], (frozen) => readState(host, source, readOnlyFiles(frozen)))
 
+/** Returns the session secret that a standalone server has drawn, or undefined for a member of an ensemble. */
+export const readStandaloneSecret = async (
+  host: SnapshotHost,
+  { dataDirectory }: ServerDirectories,
+): Promise<AutomaticSecret | undefined> => {
+  const directory = { host, fileSystem: readOnlyFiles(diskOf(host)), dataDirectory, log: () => undefined }
+  const { identity, sessionSecret } = (await openSuperblock(directory, OPTIONS)).content
+  return identity.server === undefined ? sessionSecret : undefined
+}
+
 const readState = async (host: SnapshotHost, source: DirectorySource, fileSystem: ReadOnlyFiles): Promise<Database> => {
   const { location, warn } = source
   const { dataDirectory, directory } = location
@@ -65,6 +78,7 @@ const readState = async (host: SnapshotHost, source: DirectorySource, fileSystem
     throw new Error(`${dataDirectory}: a restore was interrupted. Repeat that command, with the same backup`)
   if (facts.isEmpty) throw new Error(`${dataDirectory}: there is no snapshot. ${NAME_BOTH_DIRECTORIES}`)
   const { damage, history, superblock } = facts
+  if (superblock.state === 'missing' || facts.isContinued) source.onApacheFiles?.()
   const database = treeAt(history, history.last)
   const recorded = `${path.join(dataDirectory, SUPERBLOCK)}: the server has recorded that its history is incomplete`
   const evidence = [

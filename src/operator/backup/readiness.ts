@@ -19,7 +19,7 @@ export const checkOwner = (
 ): { readonly failure?: BackupFailure; readonly warning?: string } => {
   if (owner.kind === 'Ready' || owner.kind === 'None') return {}
   const problem = `${dataDir}: ${describe(owner)}, so its data may be outdated`
-  // A backup is most useful before an upgrade, while release 0.1.0 is still running.
+  // The server may well be ready or stopped, so this does not prevent the backup.
   if (owner.kind === 'Unknown') return { warning: `${problem}. Check the server with zab status` }
   return allowsIncomplete
     ? { warning: problem }

@@ -5,6 +5,7 @@
  * - A backup is deleted only in exchange for a newer one, and never for its age, so a clock that jumps costs one
  *   backup. A clock that alternates between two days costs two.
  * - Only backups of the same history count against each other, so an empty or restored ensemble deletes nothing.
+ * - A history whose series has ended never begins another, so two ensembles in one directory cannot fill it in turns.
  */
 import type { DailyBackup } from '../../admin/daily-backups.js'
 import { isAfter } from '../../core/zxid.js'
@@ -27,9 +28,16 @@ export const endedBy = (next: DailyBackup, backups: readonly DailyBackup[]): rea
   const current = currentOf(backups)
   const newest = current.at(-1)
   if (newest === undefined) return []
-  // A history gets its id only from its first leader of 0.2.0 or later.
+  // The backups of 0.2.0 have no id if the server is standalone, or if no leader of that release had drawn one.
   const isContinued = (newest.id === undefined || newest.id === next.id) && !isAfter(newest.zxid, next.zxid)
   return isContinued ? [] : current
+}
+
+/** Returns the id of the history that has taken over the directory from the one with this id, if any. */
+export const successorOf = (id: string | undefined, backups: readonly DailyBackup[]): string | undefined => {
+  const present = currentOf(backups).at(-1)?.id
+  const hasEnded = id !== undefined && backups.some((backup) => backup.isEarlier && backup.id === id)
+  return hasEnded && present !== id ? present : undefined
 }
 
 /** Returns the backups to delete so that `count` remain. Those go first whose day also has a later backup. */

@@ -137,8 +137,9 @@ export const typeOf: Files['typeOf'] = async (location) => {
 
 /** Returns the space of the file system that holds a directory. */
 export const spaceOf: Files['spaceOf'] = async (directory) => {
-  const { bavail, blocks, bsize } = await attempt('statfs', directory, () => fsp.statfs(directory))
-  return { totalBytes: blocks * bsize, freeBytes: bavail * bsize }
+  // The counts are in units of `frsize`. `bsize` is the best size for a transfer, which is 256 times larger on virtiofs.
+  const { bavail, blocks, frsize } = await attempt('statfs', directory, () => fsp.statfs(directory))
+  return { totalBytes: blocks * frsize, freeBytes: bavail * frsize }
 }
 
 // Files use descriptors instead of FileHandles, because a log that has failed is deliberately never closed.

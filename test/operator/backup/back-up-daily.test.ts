@@ -106,6 +106,45 @@ it('deletes nothing in exchange for a partial copy with the date of this day', a
   expect(await daysOn(disk)).toEqual([2, 3, 4])
 })
 
+it.each([
+  ['a truncated file', snapshotAt(zxid(2, 5)).subarray(0, 40)],
+  ["another history's data", snapshotAt(zxid(2, 5), 'b')],
+  ['an older state', snapshotAt(zxid(2, 4))],
+])('does not take %s for the backup of this day, and does not overwrite it', async (_, content) => {
+  const disk = await diskAt(zxid(2, 5))
+  const file = `${BACKUPS}/${nameOf({ number: 1, atMs: 4 * DAY_MS, zxid: zxid(2, 5), id: 'a', isEarlier: false })}`
+  disk.put(file, content)
+  expect(await run(disk, 4.5)).toMatchObject({ right: { saved: { zxid: zxid(2, 5) } } })
+  expect([Buffer.from(disk.read(file)), (await namesOn(disk)).length]).toEqual([content, 2])
+})
+
+it('starts the series of a restored ensemble at once, and refuses to alternate between two ensembles', async () => {
+  const disk = await filledDisk()
+  const runAs = async (id: string, day: number) => {
+    await setData(disk, zxid(2, 5), id)
+    const result = await run(disk, day)
+    return isRight(result) ? result.right.saved !== undefined : result.left.code
+  }
+  const results = [await runAs('b', 3.1), await runAs('a', 3.2), await runAs('b', 3.3), await runAs('a', 4)]
+  expect([results, await daysOn(disk)]).toEqual([
+    [true, 'shared', false, 'shared'],
+    [-1, -2, -3, 3],
+  ])
+  expect(await runAs('c', 4)).toBe(true)
+})
+
+it.each([
+  [2, true],
+  [3, false],
+])('waits for a server that is not ready in its first %i answers: %s', async (count, isSaved) => {
+  const disk = await diskAt(zxid(2, 5))
+  const answers = Array.from({ length: count }, (): LockOwner => ({ kind: 'NotReady', reason: '' }))
+  const askOwner = () => Promise.resolve(answers.shift() ?? READY)
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }).setTimerTickMode('nextTimerAsync')
+  const task = { location: LOCATION, count: 3, askOwner, waitMs: 10_000, warn: () => undefined }
+  expect(isRight(await backUpDaily(hostOf(disk), task))).toBe(isSaved)
+})
+
 it('changes nothing while another run holds the lock', async () => {
   const disk = await filledDisk()
   disk.put(`${BACKUPS}/unfinished.01234567.part`, Buffer.of(1))

@@ -12,7 +12,8 @@ const POLLING = { interval: 1, timeout: 30_000 }
 it('follows the directory of the backups, and takes an unreadable one for empty', async () => {
   const dataDir = join(temporaryDirectory(), 'data')
   const directory = backupDirectoryOf(dataDir)
-  const ageMs = watchBackupAge(dataDir)
+  const ageOf = watchBackupAge(dataDir)
+  const ageMs = () => ageOf('a')
   writeFileSync(directory, '')
   await expect.poll(ageMs, POLLING).toBe(Infinity)
   rmSync(directory)
@@ -21,4 +22,9 @@ it('follows the directory of the backups, and takes an unreadable one for empty'
   const name = nameOf({ number: 1, atMs: Date.now() - 3 * DAY_MS, zxid: ZERO, id: undefined, isEarlier: false })
   writeFileSync(join(directory, name), '')
   await expect.poll(() => Math.floor((ageMs() ?? 0) / DAY_MS), POLLING).toBe(3)
+})
+
+it('expects backups in a named directory from the start, even if it does not exist', () => {
+  const missing = join(temporaryDirectory(), 'missing')
+  expect(watchBackupAge('data', missing)('a')).toBe(Infinity)
 })

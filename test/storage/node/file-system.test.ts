@@ -109,7 +109,7 @@ it('tells the type of an entry and deletes a directory, both without following a
 })
 
 it("reports the space in bytes, without root's reserve", async () => {
-  const blocks = { bsize: 512, blocks: 10, bfree: 4, bavail: 3 }
+  const blocks = { bsize: 1 << 20, frsize: 512, blocks: 10, bfree: 4, bavail: 3 }
   vi.spyOn(fs.promises, 'statfs').mockResolvedValue(Object.assign(fs.statfsSync(import.meta.dirname), blocks))
   syncBuiltinESMExports()
   expect(await spaceOf(import.meta.dirname)).toEqual({ totalBytes: 5120, freeBytes: 1536 })

@@ -5,21 +5,23 @@
  * Exit codes: 0 written and verified, 1 failed, 2 usage error, 4 interrupted.
  */
 import { existsSync, rmSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { Option } from 'commander'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { locateArgument, type Location } from '../../../oracle/runners/directories/location.js'
+import { BACKUP_DIRECTORY_VARIABLE } from '../../../src/admin/daily-backups.js'
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Host } from '../../../src/host/host.js'
-import { backUp, directorySource, canReplace, type OnPart } from '../../../src/operator/backup/back-up.js'
+import { backUp, directorySource, canReplace, type OnPart, type Source } from '../../../src/operator/backup/back-up.js'
 import { backUpDaily, type DailyResult } from '../../../src/operator/backup/back-up-daily.js'
 import type { Backup } from '../../../src/operator/backup/backup-file.js'
 import type { BackupFailure } from '../../../src/operator/backup/failure.js'
 import type { AskOwner } from '../../../src/operator/backup/readiness.js'
+import { askUnlockedServer } from '../../../src/operator/backup/unlocked-server.js'
 import { type AdminServer, adminSource } from '../../../src/operator/node/admin-snapshot.js'
 import { historyIdIn } from '../../../src/server/peers/history-id.js'
-import { parsePort } from '../../../src/service/configuration/host.js'
+import { isWildcardHost, parsePort } from '../../../src/service/configuration/host.js'
 import { isUrl, parseTypedAddress } from '../../../src/service/configuration/typed-address.js'
 import { nodeCount } from '../../../src/service/database.js'
 import { pluralize } from '../../../src/text/quantities.js'
@@ -32,6 +34,7 @@ import type { AccessFlags } from '../client/credentials.js'
 import { credentialsOf, dialOf, withAuth, withTls } from '../client/credentials.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
+import { durationOption } from '../duration.js'
 import { EXIT } from '../exit-code.js'
 import { printResult, reportError, reportUsageError } from '../output.js'
 import { checkNoOverwrite, checkWritable, STANDARD_OUTPUT } from '../file-options.js'
@@ -40,6 +43,8 @@ import { reportInterruption, runTask } from '../task.js'
 interface Flags extends AccessFlags {
   readonly out?: string
   readonly keep?: number
+  /** In milliseconds. */
+  readonly wait?: number
   readonly allowIncomplete?: true
   readonly json?: true
 }
@@ -48,13 +53,17 @@ const MAX_KEPT = 10_000
 
 /** Registers `zab backup`. */
 export const addBackup: AddCommand = (program, finish) => {
-  const keep = new Option('--keep <number>', 'save daily to DATADIR-backups, and keep this many')
+  const keep = new Option(
+    '--keep <number>',
+    `save daily to $${BACKUP_DIRECTORY_VARIABLE} or DATADIR-backups, and keep this many`,
+  )
   const command = program
     .command('backup')
     .description('Save the state of an ensemble to a file')
     .argument('<source>', 'host:port of an admin server, or a zoo.cfg, dataDir or dataDir:dataLogDir')
     .option('--out <file>', 'write the backup to this new file')
     .addOption(keep.argParser(integerBetween(1, MAX_KEPT)).conflicts(['out', 'allowIncomplete']))
+    .addOption(durationOption('--wait', 'with --keep, wait this long for the server to become ready').conflicts('out'))
     .option('--allow-incomplete', 'save damaged or incomplete files, or an unready server')
     .option('--json', 'print the summary as JSON')
   withTls(withAuth(command, 'digest:user:password of the superuser')).action(async (source: string, flags: Flags) =>
@@ -78,13 +87,27 @@ const saveOne = async (argument: string, flags: Flags): Promise<number> => {
   const chosen = chooseSource(argument, flags)
   if (isLeft(chosen)) return reportUsageError(chosen.left)
   const from = chosen.right
-  const allowsIncomplete = flags.allowIncomplete === true
-  const source =
-    'address' in from
-      ? adminSource(from)
-      : directorySource(nodeHost, { location: from, allowsIncomplete, warn }, askOwnerOf(from))
+  const source = 'address' in from ? adminSource(from) : localSource(from, flags.allowIncomplete === true)
   const work = (onPart: OnPart) => backUp(privateHost, source, out, onPart)
   return run(flags, out, work, (backup) => describeSaved(out, backup))
+}
+
+/** Only a zoo.cfg tells where to ask a server that takes no lock. */
+const localSource = (location: Location, allowsIncomplete: boolean): Source => {
+  const settings = location.settings === undefined || isLeft(location.settings) ? undefined : location.settings.right
+  const listening = settings?.clientAddress ?? settings?.secureClientAddress
+  const address = listening && (isWildcardHost(listening.host) ? { ...listening, host: LOCAL_SERVER.host } : listening)
+  const askOwner: AskOwner = async () => {
+    const owner = await askOwnerOf(location)()
+    return owner.kind === 'None' && address !== undefined ? askUnlockedServer(plaintext.dial, address) : owner
+  }
+  const onApacheFiles = (): void =>
+    warn(
+      `${location.name}: if Apache ZooKeeper runs on these files without a quorum, they may be outdated. ` +
+        'To check that, pass its zoo.cfg instead',
+    )
+  const source = { location, allowsIncomplete, warn, ...(address === undefined && { onApacheFiles }) }
+  return directorySource(nodeHost, source, askOwner)
 }
 
 /** Saves the backup of the day, if it is due, and returns the exit code. */
@@ -94,8 +117,9 @@ const saveDaily = async (argument: string, count: number, flags: Flags): Promise
   const location = chosen.right
   if ('address' in location)
     return reportUsageError(`--keep needs the server's files, but ${argument} is an address. Pass its zoo.cfg`)
-  const work = (onPart: OnPart) =>
-    backUpDaily(nodeHost, { location, count, askOwner: askOwnerOf(location), onPart, warn })
+  const named = process.env[BACKUP_DIRECTORY_VARIABLE] ?? ''
+  const task = { location, count, directory: named === '' ? undefined : resolve(named), waitMs: flags.wait, warn }
+  const work = (onPart: OnPart) => backUpDaily(nodeHost, { ...task, askOwner: askOwnerOf(location), onPart })
   return run(flags, 'the backup', work, describeDaily)
 }
 

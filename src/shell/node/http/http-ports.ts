@@ -20,6 +20,8 @@ import { plaintext } from '../../../transport/node/network.js'
 import { makeAdminHandler } from './admin-server.js'
 import { type HttpPort, type HttpPortOptions, openHttpPort, text } from './http-port.js'
 import { makeSnapshotCommand } from './snapshot-command.js'
+import { BACKUP_DIRECTORY_VARIABLE, seriesIdOf } from '../../../admin/daily-backups.js'
+import type { AdminView } from '../../../admin/view.js'
 import { watchBackupAge } from '../backup-age.js'
 import { measurePauses } from '../pauses.js'
 
@@ -111,18 +113,18 @@ const METRICS_IDLE_MS = 30_000
 /** Opens the Prometheus endpoint `/metrics`, and measures pauses while it is open. Returns undefined on failure. */
 const openMetrics = (context: HttpPortsContext, address: Address): Promise<HttpPort | undefined> => {
   const pauses = measurePauses()
-  const backupAge = watchBackupAge(context.configuration.dataDir)
+  const backupAge = watchBackupAge(context.configuration.dataDir, process.env[BACKUP_DIRECTORY_VARIABLE])
+  const scrape = (view: AdminView): string => {
+    const { database, sessionSecret } = view.state
+    const backupAgeMs = backupAge(seriesIdOf(database, view.standalone ? sessionSecret.current : undefined))
+    return metricsText({ view, pauses, backupAgeMs, process: processFigures() })
+  }
   const handle: HttpPortOptions['handle'] = ({ path }) =>
     path === '/metrics'
       ? {
           status: 200,
           type: 'text/plain; version=0.0.4; charset=utf-8',
-          body: metricsText({
-            view: context.administered.view(),
-            pauses,
-            backupAgeMs: backupAge(),
-            process: processFigures(),
-          }),
+          body: scrape(context.administered.view()),
         }
       : text(404, 'metrics are at /metrics\n')
   return open(

@@ -131,7 +131,8 @@ it.each<[string, readonly ((files: Files) => void)[], string, number]>([
 
 it('warns that a backup is empty', async () => {
   const { both, data, log } = makeFiles()
-  expect(await backUp(both)).toMatchObject({ status: 0, stderr: '' })
+  // The files have no superblock, so the one warning is that Apache ZooKeeper may be running on them.
+  expect(await backUp(both)).toMatchObject({ status: 0, stderr: expect.stringMatching(/^.*zoo\.cfg.*\n$/) })
   for (const index of ZXIDS.keys()) fs.rmSync(log(index))
   expect(await backUp(both, '--allow-incomplete')).toMatchObject({ status: 0, stderr: mentioning(data) })
 })
