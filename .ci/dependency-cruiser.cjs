@@ -20,9 +20,9 @@ const only = (name, from, folders, comment) => ({
 /** The parts of the oracle that start processes or read files. */
 const RUNNERS = '^oracle/runners/'
 
-/** The parts of `zab/testing` that use sockets, detect real I/O, stop processes or catch uncaught errors. */
+/** The parts of `zab/testing` that use sockets, detect real I/O or busy loops, stop processes or catch uncaught errors. */
 const TESTING_EDGE =
-  '^simulation/testing/(bridge|escapes|process|process-hooks|process-listeners|simulated-connect|uncaught)\\.ts$'
+  '^simulation/testing/(brake|bridge|escapes|process|process-hooks|process-listeners|simulated-connect|uncaught)\\.ts$'
 
 /** The simulated host, which runs src/shell. */
 const SIMULATED_HOST = '^simulation/host/'
@@ -31,7 +31,7 @@ const SIMULATED_HOST = '^simulation/host/'
 const SERVICES = '^simulation/host/clients/recipes/services\\.ts$'
 
 /** The simulated clock, which replaces Node's timers. */
-const SIMULATED_TIME = '^simulation/host/system/simulated-time\\.ts$'
+const SIMULATED_TIME = '^simulation/host/system/(simulated-time\\.ts$|time/)'
 
 /** The folders of src that have side effects. All others are pure. */
 const EFFECTFUL = '^src/(host|storage|transport|shell|operator|client/(shell|node))/'

@@ -4,8 +4,8 @@
  */
 import { createHook } from 'node:async_hooks'
 import { Overdue } from './scheduler.js'
-import type { Time } from '../host/system/simulated-time.js'
-import { currentTime } from '../host/system/simulated-time.js'
+import type { Time } from '../host/system/time/time.js'
+import { currentTime } from '../host/system/time/time.js'
 
 /** Node's types of asynchronous resources for files, DNS, child processes and threads. */
 export const IO = /^(?:FSREQ|GETADDRINFO|GETNAMEINFO|QUERYWRAP|PROCESSWRAP|WORKER)/
@@ -78,21 +78,23 @@ export const callerOf = (
 }
 
 /**
- * Moves a new timer of `node:timers/promises` to simulated time. Jest gives ES modules a copy of that module, which no
- * replacement reaches. Returns false if Node's timer lacks the expected private fields.
+ * Moves a new timer of `node:timers/promises` to simulated time, if the program has copied its function before the run.
+ * CommonJS modules usually do, and so does Jest for ES modules. No replacement reaches a copy, and Node has no public way
+ * to hold a timer. Returns false if Node's timer lacks the expected private fields.
  */
-export const adopt = (time: Time, timer: object): boolean => {
+const adopt = (time: Time, timer: object): boolean => {
   const field = (name: string): unknown => Reflect.get(timer, name)
   const [taskName, argsName] = '_onTimeout' in timer ? ['_onTimeout', '_timerArgs'] : ['_onImmediate', '_argv']
   const [task, args, repeat, unref] = [taskName, argsName, '_repeat', 'unref'].map(field)
   if (typeof task !== 'function' || typeof unref !== 'function') return false
-  const afterMs = Number(field('_idleTimeout') ?? 1)
-  const fire = (): void => {
+  const afterMs = Number(field('_idleTimeout') ?? 0)
+  const run = (): void => {
     // An aborted immediate may fire, because its promise is already rejected.
     if (isClearedTimeout(timer)) return
     if (typeof repeat === 'number') time.setTimer(afterMs, fire)
     Reflect.apply(task, timer, [args].flat())
   }
+  const fire = time.bind?.(run) ?? run
   time.setTimer(afterMs, fire)
   // The real timer now does nothing, once, and does not keep the process alive.
   unref.call(Object.assign(timer, { [taskName]: () => undefined, _repeat: null }))

@@ -4,7 +4,7 @@
  *
  * Like simulated time, the replacements act only in the asynchronous context of a process.
  */
-import { replace } from '../host/system/simulated-time.js'
+import { replace } from '../host/system/time/replace.js'
 import type { Process } from './process.js'
 import { currentProcess, outsideProcesses } from './process.js'
 import { replaceListenerMethods } from './process-listeners.js'

@@ -3,7 +3,7 @@
  * Otherwise no pause would hold the listener, and no crash would stop the work that it starts.
  */
 import { EventEmitter, getEventListeners } from 'node:events'
-import { replace } from '../host/system/simulated-time.js'
+import { replace } from '../host/system/time/replace.js'
 import type { Process } from './process.js'
 import { currentProcess } from './process.js'
 

@@ -9,7 +9,14 @@ export type Pace = () => Promise<number>
 /** The part of a world that the scheduler drives. */
 type Simulated = Pick<World, 'nowMs' | 'violation'> & { readonly driver: Pick<Clock, 'schedule' | 'runNext'> }
 
+/** After this many immediates in a row, each takes 1 ms, so that time advances during a polling loop. */
+export const MAX_IMMEDIATES = 1000
+
 export class Scheduler {
+  /** Changes whenever the program's promises begin or cease to run. */
+  turnCount = 0
+  /** The number of immediates since the last millisecond without one, and the time at which the latest is due. */
+  private readonly immediates = { count: 0, untilMs: 0 }
   private state: 'idle' | 'program' | 'simulation' = 'idle'
   private lastDeferredMs = 0
   private failure: { readonly error: unknown } | undefined
@@ -34,6 +41,16 @@ export class Scheduler {
     return () => {
       pending = undefined
     }
+  }
+
+  /** Like `setTimer`, for a delay that the program has chosen, and may repeat without end. */
+  readonly setProgramTimer = (afterMs: number, task: () => void): (() => void) => {
+    if (afterMs > 0) return this.setTimer(afterMs, task)
+    const { immediates } = this
+    const nowMs = this.world.nowMs()
+    immediates.count = nowMs > immediates.untilMs ? 1 : immediates.count + 1
+    immediates.untilMs = nowMs + (immediates.count > MAX_IMMEDIATES ? 1 : 0)
+    return this.setTimer(immediates.untilMs - nowMs, task)
   }
 
   /**
@@ -73,12 +90,16 @@ export class Scheduler {
       program.then(noteEnd, noteEnd)
       for (;;) {
         // Let the program run until it waits, and then advance the simulation until it wakes the program.
-        await queue.drain()
-        const violation = world.violation()
-        if (violation !== undefined) throw new Error(`the servers violated ${violation.clause}: ${violation.what}`)
-        if (this.failure !== undefined) throw this.failure.error
-        if (hasEnded) return await program
-        if (this.advance(allowedMs) || world.violation() !== undefined) continue
+        this.turnCount += 1
+        const outcome = await queue.drain(() => {
+          this.turnCount += 1
+          const violation = world.violation()
+          if (violation !== undefined) throw new Error(`the servers violated ${violation.clause}: ${violation.what}`)
+          if (this.failure !== undefined) throw this.failure.error
+          return hasEnded ? 'ended' : this.advance(allowedMs)
+        })
+        if (outcome === 'ended') return await program
+        if (outcome || world.violation() !== undefined) continue
         if (pace === undefined) throw new Overdue(limitMs)
         allowedMs += await pace()
       }
@@ -102,9 +123,10 @@ export class Scheduler {
 
 /**
  * Waits until all pending promise callbacks have run. It posts a MessageChannel message, which arrives only after those
- * callbacks. This uses no timer, so it also works with fake timers.
+ * callbacks. This uses no timer, so it also works with fake timers. `next` runs in the message's listener, and not in a
+ * promise callback, so that its ticks precede its promises, as those of a real timer do.
  */
-const watchPromiseQueue = (): { readonly drain: () => Promise<void>; readonly close: () => void } => {
+const watchPromiseQueue = (): { readonly drain: <A>(next: () => A) => Promise<A>; readonly close: () => void } => {
   const { port1, port2 } = new MessageChannel()
   let resume: (() => void) | undefined
   let countAtPost = 0
@@ -116,11 +138,18 @@ const watchPromiseQueue = (): { readonly drain: () => Promise<void>; readonly cl
   port1.addEventListener('message', () => (exceptionCount() === countAtPost ? resume?.() : post()))
   port1.start()
   return {
-    drain: () =>
-      new Promise((resolve) => {
-        resume = resolve
-        post()
-      }),
+    drain: <A>(next: () => A) => {
+      const { promise, resolve, reject } = Promise.withResolvers<A>()
+      resume = () => {
+        try {
+          resolve(next())
+        } catch (error) {
+          reject(error)
+        }
+      }
+      post()
+      return promise
+    },
     close: () => port1.close(),
   }
 }
@@ -128,7 +157,7 @@ const watchPromiseQueue = (): { readonly drain: () => Promise<void>; readonly cl
 /** Waits until all pending promise callbacks have run, and Node has reported the unhandled rejections. */
 export const drainPromiseQueue = (): Promise<void> => {
   const queue = watchPromiseQueue()
-  return queue.drain().finally(queue.close)
+  return queue.drain(() => undefined).finally(queue.close)
 }
 
 /** The error of a run that reaches its time limit. */

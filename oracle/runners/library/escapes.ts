@@ -4,8 +4,9 @@
  */
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
 import fs from 'node:fs'
-import { currentTime, replace } from '../../../simulation/host/system/simulated-time.js'
-import { adopt, callerOf, IO } from '../../../simulation/testing/escapes.js'
+import { replace } from '../../../simulation/host/system/time/replace.js'
+import { currentTime } from '../../../simulation/host/system/time/time.js'
+import { callerOf, IO } from '../../../simulation/testing/escapes.js'
 import type { Process } from '../../../simulation/testing/process.js'
 import { currentProcess } from '../../../simulation/testing/process.js'
 
@@ -52,12 +53,9 @@ const explain = (what: keyof typeof REMEDIES, place = 'inside Node'): string =>
 
 const init = (_id: number, type: string, _trigger: number, resource: object): void => {
   const report = MICROTASKS.has(type) || resource instanceof AsyncResource ? undefined : currentReport()
-  const time = currentTime()
-  if (report === undefined || time === undefined) return
-  if (type === 'Timeout' || type === 'Immediate') {
-    const { place, isPromiseTimer } = callerOf(init)
-    if (!(isPromiseTimer && adopt(time, resource))) report(explain('a real timer', place))
-  } else if (IO.test(type) || LISTENERS.test(type)) report(explain('real I/O', callerOf(init).place))
+  if (report === undefined || currentTime() === undefined) return
+  if (type === 'Timeout' || type === 'Immediate') report(explain('a real timer', callerOf(init).place))
+  else if (IO.test(type) || LISTENERS.test(type)) report(explain('real I/O', callerOf(init).place))
   else suspects.set(resource, () => report(explain('a real thread', `for ${type}`)))
 }
 

@@ -2,7 +2,7 @@
 import { inspect } from 'node:util'
 import { withSimulatedTime } from '../../../simulation/host/system/simulated-time.js'
 import { installProcessHooks } from '../../../simulation/testing/process-hooks.js'
-import { withCatcher } from '../../../simulation/testing/uncaught.js'
+import { bindToCaller, withCatcher } from '../../../simulation/testing/uncaught.js'
 import { makeRandom } from '../../../simulation/world/random.js'
 import type { NodeAction, NodeEvent } from '../../node/protocol.js'
 import type { Adapter, SimulatedServer } from './adapter.js'
@@ -80,7 +80,7 @@ class Life {
       nowMs: () => timers.nowMs,
       setTimer: timers.set,
       random: makeRandom(this.start.seed),
-      immediateMs: 0,
+      bind: bindToCaller,
       connect: refuseConnection,
     }
     let finish: (next: Start | undefined) => void

@@ -5,7 +5,7 @@
  * timers, so they stay in one queue here, and the simulator only wakes the server for the first.
  */
 import { Process } from '../../../simulation/testing/process.js'
-import { Scheduler } from '../../../simulation/testing/scheduler.js'
+import { MAX_IMMEDIATES, Scheduler } from '../../../simulation/testing/scheduler.js'
 import { bindToCaller } from '../../../simulation/testing/uncaught.js'
 import { makeClock } from '../../../simulation/world/clock.js'
 import type { NodeAction } from '../../node/protocol.js'
@@ -17,9 +17,6 @@ interface Deadline {
   readonly latestMs: number
   readonly isImmediate: boolean
 }
-
-/** After this many immediates in one event, each takes 1 ms, so that time advances during a polling loop. */
-const MAX_IMMEDIATES = 1000
 
 export class Timers {
   /** This clock advances only in `timer` events, so it lags behind `nowMs`. */
@@ -44,7 +41,7 @@ export class Timers {
     const bound = bindToCaller(() => this.process.step(task))
     const isImmediate = afterMs === 0
     if (isImmediate && ++this.immediateCount <= MAX_IMMEDIATES) return this.scheduler.setTimer(0, bound)
-    const deadline = { ...this.timesAfter(Math.max(1, Math.ceil(afterMs))), isImmediate }
+    const deadline = { ...this.timesAfter(Math.max(1, Math.trunc(afterMs))), isImmediate }
     this.deadlines.add(deadline)
     const cancel = this.scheduler.setTimer(deadline.atMs - this.clock.nowMs(), () => {
       this.deadlines.delete(deadline)

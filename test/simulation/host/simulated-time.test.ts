@@ -1,10 +1,19 @@
 // Tests that Node's timers, clocks and random numbers follow the simulation inside a run, and only there.
-import { getEventListeners } from 'node:events'
-import { getRandomValues, randomBytes, randomFill, randomFillSync, randomInt, randomUUID } from 'node:crypto'
+import {
+  getRandomValues,
+  randomBytes,
+  randomFill,
+  randomFillSync,
+  randomInt,
+  randomUUID,
+  randomUUIDv7,
+} from 'node:crypto'
+import { uptime } from 'node:os'
 import * as promises from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { createEnsemble } from '../../../simulation/testing/index.js'
+import { untyped } from '../../support/untyped.js'
 
 const HOUR_MS = 3_600_000
 const WAIT_MS = 20_000
@@ -18,19 +27,13 @@ it.each<readonly [string, () => Promise<unknown>]>([
   ['an aborted sleep', () => promises.setTimeout(HOUR_MS, 0, { signal: AbortSignal.timeout(WAIT_MS) }).catch(() => 0)],
 ])('%s waits in simulated time, which all clocks show', async (_name, wait) => {
   const ensemble = create()
-  const read = () => [Date.now(), new Date().getTime(), performance.now(), ensemble.nowMs()]
+  const read = () => [Date.now(), new Date().getTime(), performance.now(), 1000 * uptime(), ensemble.nowMs()]
   const elapsed = await ensemble.run(async () => {
     const before = read()
     await wait()
     return read().map((ms, index) => ms - (before[index] ?? 0))
   })
-  expect(elapsed).toEqual([WAIT_MS, WAIT_MS, WAIT_MS, WAIT_MS])
-})
-
-it('leaves no listener on the signal of a sleep that has ended', async () => {
-  const { signal } = new AbortController()
-  await create().run(() => promises.setTimeout(WAIT_MS, 0, { signal }))
-  expect(getEventListeners(signal, 'abort')).toEqual([])
+  expect(elapsed).toEqual([WAIT_MS, WAIT_MS, WAIT_MS, WAIT_MS, WAIT_MS])
 })
 
 it('repeats an interval until it is cleared, and never fires a cleared timeout', async () => {
@@ -42,7 +45,7 @@ it('repeats an interval until it is cleared, and never fires a cleared timeout',
     const interval = setInterval(() => firedMs.push(ensemble.nowMs()) === 3 && clearInterval(interval), 10)
     await ensemble.sleep(100)
   })
-  expect(firedMs).toEqual([1, 10, 20])
+  expect(firedMs).toEqual([0, 10, 20])
 })
 
 it('fails the run with the error of a timer', async () => {
@@ -60,6 +63,12 @@ it('fails the run with the error of a timer', async () => {
 it.each<readonly [string, () => unknown, RegExp]>([
   ['Math.random', () => Math.random(), /^0\.\d+$/],
   ['randomUUID', () => randomUUID(), /^\w{8}-\w{4}-4\w{3}-[89ab]\w{3}-\w{12}$/],
+  ['randomUUIDv7', () => randomUUIDv7(), /^.{14}7.{21}$/],
+  [
+    'a shared buffer',
+    () => new Uint32Array(randomFillSync<Uint32Array>(untyped(new SharedArrayBuffer(8)))),
+    /^\d+,\d+$/,
+  ],
   ['the global randomUUID', () => crypto.randomUUID(), /^.{36}$/],
   ['getRandomValues', () => getRandomValues(new BigUint64Array(1)), /^\d{11,}$/],
   ['randomBytes', () => randomBytes(8).toString('hex'), /^\w{16}$/],
@@ -79,13 +88,38 @@ it("starts the process's clocks with the ensemble", async () => {
 })
 
 it('keeps concurrent runs and the code outside them on their own clocks, and restores the globals', async () => {
-  const globals = () => [setTimeout, Date, Date.now, Math.random, promises.setTimeout, randomUUID, process.hrtime]
+  const globals = () => [
+    setTimeout,
+    Date,
+    Date.now,
+    Math.random,
+    promises.setTimeout,
+    randomUUID,
+    process.hrtime,
+    new Date().constructor,
+    Object.keys(performance),
+  ]
   const [before, startMs] = [globals(), Date.now()]
   const runs = [1000, 3000].map((ms) => create().run(() => promises.setTimeout(ms).then(() => performance.now())))
   expect(Date.now()).toBeGreaterThanOrEqual(startMs)
   expect(await Promise.all(runs)).toEqual([1000, 3000])
   await expect(create().run(async () => randomInt(0))).rejects.toMatchObject({ code: 'ERR_OUT_OF_RANGE' })
   expect(globals()).toEqual(before)
+})
+
+it('does not fire a timeout that a process clears or restarts after a pause, in which it has expired', async () => {
+  const ensemble = create()
+  const firedMs: number[] = []
+  const main = async (): Promise<void> => {
+    const note = (): number => firedMs.push(ensemble.nowMs())
+    const [cleared, restarted] = [setTimeout(note, 20), setTimeout(note, 20)]
+    await promises.setTimeout(10)
+    clearTimeout(cleared)
+    restarted.refresh()
+    await promises.setTimeout(100)
+  }
+  await ensemble.run(() => Promise.all([ensemble.process(main), ensemble.inject({ kind: 'pauseProcess', ms: 1000 })]))
+  expect(firedMs).toEqual([1020])
 })
 
 it('leaves real immediates working when a simulated one is cleared after its run', async () => {

@@ -9,7 +9,7 @@ import { makeRandom } from '../../../simulation/world/random.js'
 
 const LIMIT_MS = 5000
 const WAIT_MS = 1000
-const copied = { setTimeout, sleep: promises.setTimeout, immediate: promises.setImmediate }
+const copied = { setTimeout, sleep: promises.setTimeout, immediate: promises.setImmediate, ticks: promises.setInterval }
 const forever = () => new Promise(() => undefined)
 
 afterEach(() => void vi.useRealTimers())
@@ -43,6 +43,7 @@ it('names fake timers that the program turns on, and leaves real timers when the
   const program = () => new Promise((resolve) => vi.useFakeTimers() && setTimeout(resolve, WAIT_MS))
   expect(await firstLineOf(program)).toContain('fake timer')
   vi.useRealTimers()
+  expect(new Date().constructor).toBe(Date)
   const restored = setImmediate
   expect(await firstLineOf(() => new Promise(() => restored(() => undefined)))).toContain('real timer')
 })
@@ -60,11 +61,10 @@ it('simulates the functions of node:timers/promises, even if they were copied be
   const ensemble = createEnsemble({ servers: 1 })
   const seen = await ensemble.run(async () => {
     const values = [await copied.sleep(WAIT_MS, ['slept']), ensemble.nowMs(), await copied.immediate('next')]
-    for await (const _tick of promises.setInterval(WAIT_MS)) if (ensemble.nowMs() > 3 * WAIT_MS) break
+    for await (const _tick of copied.ticks(WAIT_MS)) if (ensemble.nowMs() >= 3 * WAIT_MS) break
     return [...values, ensemble.nowMs()]
   })
-  // An immediate takes 1 ms.
-  expect(seen).toEqual([['slept'], WAIT_MS, 'next', 3 * WAIT_MS + 1])
+  expect(seen).toEqual([['slept'], WAIT_MS, 'next', 3 * WAIT_MS])
 })
 
 /** Runs `work` on a clock that stands still, and returns the tasks that it has scheduled. */
@@ -80,7 +80,7 @@ const tasksOf = async (work: () => unknown): Promise<(() => void)[]> => {
 }
 
 it('stops a simulated interval of node:timers/promises when its loop ends', async () => {
-  const ticks = promises.setInterval(WAIT_MS)[Symbol.asyncIterator]()
+  const ticks = copied.ticks(WAIT_MS)[Symbol.asyncIterator]()
   const tasks = await tasksOf(() => ticks.next())
   tasks[0]?.()
   await ticks.return?.()
