@@ -6,6 +6,7 @@ import { fromGuard, oneOf, optional, taggedUnion, textUpTo, wholeNumber } from '
 import type { ServerFault } from '../world/command.js'
 import { showCommand } from '../world/command.js'
 import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.js'
+import type { MessageName } from './messages.js'
 
 /** @inline */
 interface Targeted {
@@ -90,7 +91,7 @@ export interface ProcessFault {
   readonly steps?: number | undefined
 }
 
-/** A fault without `phase` and `after`. */
+/** A fault without the fields that say when it starts, and without `required`. */
 export type ImmediateFault = MessageFault | ClientFault | EnsembleFault | LockFault | ProcessFault | ServerFault
 
 /** A failure for {@link Ensemble.inject}, as plain data. The default durations are in docs/testing.md. */
@@ -102,11 +103,17 @@ export type Fault = ImmediateFault & {
   readonly phase?: number | undefined
   /** Postpones the fault until the clients have together received this many more responses. Pings do not count. */
   readonly after?: number | undefined
+  /** Postpones the fault until the response to this request. */
+  readonly afterResponse?: MessageName | undefined
+  /** Postpones the fault until this request or watch event is sent. A {@link MessageFault} hits only that message. */
+  readonly on?: MessageName | undefined
+  /** Fails a run that ends before the fault has taken effect. Defaults to false. */
+  readonly required?: boolean | undefined
 }
 
 /** One entry of {@link Ensemble.faults}. */
 export interface FaultEffect {
-  /** The fault as it was injected, without `phase` and `after`. */
+  /** The fault as it was injected, without the fields that say when it starts. */
   readonly fault: ImmediateFault
   /** The simulated time at which it took effect. */
   readonly atMs: number
@@ -176,7 +183,7 @@ const isDuration = (value: unknown): value is number | 'session' | 'twoSessions'
   value === 'session' || value === 'twoSessions' || wholeNumber(0, MAX_NUMBER).is(value)
 const ms = optional(fromGuard('a whole number of milliseconds, "session" or "twoSessions"', isDuration))
 
-/** Validates the fields of a fault other than `phase` and `after`. */
+/** Validates the fields that depend on the kind of a fault. */
 export const immediateFault = taggedUnion<ImmediateFault, 'kind'>('a fault', 'kind', {
   loseResponse: { client, path },
   loseRequest: { client, path },
@@ -228,7 +235,7 @@ export const serversIn = (fault: ImmediateFault): readonly ServerId[] => {
 }
 
 /** Formats a fault as one line, such as `loseResponse (client 0, path /lock)`. */
-export const showFault = (fault: Fault): string => {
+export const showFault = (fault: ImmediateFault): string => {
   if (isServerFault(fault)) return showCommand(fault)
   const { kind, ...options } = fault
   const shown = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [`${name} ${value}`]))

@@ -24,6 +24,7 @@ export type {
   MessageFault,
   ProcessFault,
 } from './fault.js'
+export type { MessageName } from './messages.js'
 export type { Tree, TreeNode } from './report.js'
 export { withRerun } from './rerun.js'
 export type { RunVerdict, RunViolation } from './verdict.js'

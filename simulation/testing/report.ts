@@ -13,6 +13,7 @@ import { excerptOf } from './excerpt.js'
 import type { ImmediateFault } from './fault.js'
 import { showFault } from './fault.js'
 import type { ClientRecord } from './gateway.js'
+import type { Injection, Injector } from './injector.js'
 import type { Committed } from './servers.js'
 import { roleOf } from './servers.js'
 import type { Simulation } from './simulation.js'
@@ -87,6 +88,32 @@ export const reportOf = (simulation: Simulation, isComplete = false, failure?: F
   ].join('\n')
 }
 
+/** Returns the report of an ensemble. It ends with its faults in a form that a change of the program rarely outdates. */
+export const summaryOf = (simulation: Simulation, failure?: Failure): string => {
+  const { injector } = simulation
+  const report = reportOf(simulation, false, failure)
+  // A fault without effect can still change the later delays.
+  const started = injector.submitted.filter(({ state }) => state === 'active' || state === 'done')
+  if (started.length > MAX_LIST || started.every(({ cause, isRequired }) => cause === undefined || isRequired))
+    return report
+  const pins = started.map((each) =>
+    showPinned({ fault: each.fault, ...each.cause, isRequired: injector.hasTakenEffect(each) }),
+  )
+  return `${report}\nTo keep this run as a test, use the same seed, and inject [\n  ${pins.join(',\n  ')}\n]`
+}
+
+type Pinned = Pick<Injection, 'fault' | 'on' | 'afterResponse' | 'isRequired'>
+
+/** Formats a fault as JSON, with the message that it waits for instead of a count. */
+const showPinned = ({ fault, on, afterResponse, isRequired }: Pinned): string =>
+  JSON.stringify(withJson({ ...fault, on, afterResponse, required: isRequired || undefined }))
+
+/** Returns one line per required fault that has not taken effect. */
+export const missedLines = (injector: Injector): readonly string[] =>
+  injector
+    .missed()
+    .map((each) => `The program may have changed, because this fault has not taken effect: ${showPinned(each)}`)
+
 const MAX_LIST = 30
 
 const ALL_STEPS = "For the omitted steps, call ensemble.steps(), or the sandbox's GET /summary."
@@ -133,7 +160,7 @@ const faultLines = ({ injector }: Simulation): readonly string[] => {
   }
   // The random faults of `--chaos`, which have `onDue`, always include some that have not started.
   const unused = [...injector.waiting].flatMap(({ fault, onDue }) => (onDue === undefined ? fault : []))
-  const used = injector.effects.map(({ fault }) => fault)
+  const used = injector.effects.map(({ injection }) => injection.fault)
   return [
     line('Faults that took effect:', used),
     ...(unused.length === 0 ? [] : [line('Faults that never started:', unused)]),

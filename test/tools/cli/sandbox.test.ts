@@ -120,6 +120,7 @@ describe('the HTTP interface', () => {
       [400, 'POST /inject', { kind: 'explode' }],
       [400, 'POST /inject', { ...valid, server: 4 }],
       [400, 'POST /inject', { ...valid, unknown: 1 }],
+      [400, 'POST /inject', { ...valid, required: true }],
       [400, 'POST /inject', { kind: 'expireSession', client: 0 }],
       [400, 'POST /inject', { kind: 'expireSession', client: '0x123' }],
       [400, 'POST /inject', 'kind=crash'],

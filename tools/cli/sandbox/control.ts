@@ -89,6 +89,8 @@ const inject: Route = (sandbox, body) => {
     return failure(400, 'the body is not JSON. Send a fault, such as {"kind":"loseResponse"}')
   }
   const injection = round.injector.prepare(fault)
+  if (injection.isRequired)
+    return failure(400, 'only zab/testing checks a required fault. Omit the field, and wait with GET /faults/ID')
   const id = round.injections.push(injection) - 1
   round.injector.submit(injection)
   return respondWhen(
