@@ -231,7 +231,7 @@ fc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }))`,
 
   it.each([
     'lock.test.ts',
-    ...inFullRun('election.test.ts', 'holder.test.ts', 'fencing.test.ts'),
+    ...inFullRun('election.test.ts', 'holder.test.ts', 'fencing.test.ts', 'counter.test.ts'),
     'library.test.ts',
     'listen.test.ts',
   ])('passes %s with the correct files', (test) => {
