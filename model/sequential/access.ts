@@ -78,9 +78,12 @@ export const hasPermission = (ids: Identities, acl: readonly Acl[], permission: 
       (id.scheme === 'world' || ids.some((own) => matchesIdentity(id, own))),
   )
 
+/** The optional schemes that the server has. */
+type Schemes = Readonly<Record<'hasSasl' | 'hasX509', boolean>>
+
 /** Returns the ACL in the form that a server stores, or undefined if it is invalid. */
 export const normalizeAcl = (
-  { ids, hasSasl }: { readonly ids: Identities; readonly hasSasl: boolean },
+  { ids, ...schemes }: Schemes & { readonly ids: Identities },
   acl: readonly Acl[] | null,
 ): readonly Acl[] | undefined => {
   if (ids === 'everything') return acl ?? []
@@ -90,7 +93,7 @@ export const normalizeAcl = (
     // As in ZooKeeper, duplicates are removed before `auth` is expanded.
     if (acl.slice(0, index).some(({ permissions, id }) => permissions === entry.permissions && sameId(id, entry.id)))
       continue
-    const expanded = expandEntry(ids, entry, hasSasl)
+    const expanded = expandEntry(ids, entry, schemes)
     if (expanded.length === 0) return undefined
     entries.push(...expanded)
   }
@@ -98,7 +101,7 @@ export const normalizeAcl = (
 }
 
 /** Expands an `auth` entry to the client's authenticated identities. Returns no entries for an invalid entry. */
-const expandEntry = (ids: readonly Id[], entry: Acl, hasSasl: boolean): readonly Acl[] => {
+const expandEntry = (ids: readonly Id[], entry: Acl, { hasSasl, hasX509 }: Schemes): readonly Acl[] => {
   const { scheme, id } = entry.id
   if (scheme === 'auth')
     return ids
@@ -109,12 +112,20 @@ const expandEntry = (ids: readonly Id[], entry: Acl, hasSasl: boolean): readonly
     // The form is `user:hash`. ZooKeeper ignores trailing colons.
     (scheme === 'digest' && /^[^:]*:[^:]+:*$/.test(id)) ||
     (scheme === 'ip' && rangeOf(id) !== undefined) ||
-    (scheme === 'sasl' && hasSasl && isPrincipal(id))
+    (scheme === 'sasl' && hasSasl && isPrincipal(id)) ||
+    (scheme === 'x509' && hasX509 && isSubject(id))
   return isValid ? [entry] : []
 }
 
 /** Accepts a plain name or a Kerberos principal (`name@REALM` or `name/host@REALM`). */
 const isPrincipal = (id: string): boolean => !id.includes('@') || /^[^/@]*(\/[^/@]*)?@[^/@]*$/.test(id)
+
+/** Accepts a list of `type=value`, such as `CN=bob,O=example`. An escaped or quoted separator is part of its value. */
+const isSubject = (id: string): boolean =>
+  id
+    .replaceAll(/\\.|"(?:[^"\\]|\\.)*"/gs, '_')
+    .split(/[,;+]/)
+    .every((attribute) => /^\s*[a-z\d.]+\s*=[^"]*$/i.test(attribute))
 
 /** Masks the password digests, as getACL does for a client without the admin permission. */
 export const withoutDigests = (acl: readonly Acl[]): readonly Acl[] =>

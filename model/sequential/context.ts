@@ -9,6 +9,8 @@ export interface Settings {
   readonly hasExtendedTypes: boolean
   /** Enables the ACL scheme `sasl`. */
   readonly hasSasl: boolean
+  /** Enables the ACL scheme `x509`. */
+  readonly hasX509: boolean
   /** Enforces hard quota limits. */
   readonly enforcesQuotas: boolean
   /** The maximum total size of one session's ephemeral paths, including a 4-byte length prefix per path. */

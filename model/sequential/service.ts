@@ -43,8 +43,8 @@ export interface Service {
 }
 
 /**
- * The server settings that affect results. By default, TTL nodes and hard quotas are enabled, the scheme `sasl` is
- * disabled, and neither ephemeral paths nor a multiRead have a limit.
+ * The server settings that affect results. By default, TTL nodes and hard quotas are enabled, the schemes `sasl` and
+ * `x509` are disabled, and neither ephemeral paths nor a multiRead have a limit.
  *
  * @interface
  */
@@ -56,9 +56,10 @@ export const createService = ({
   multiReadBytes = Infinity,
   hasExtendedTypes = true,
   hasSasl = false,
+  hasX509 = false,
   enforcesQuotas = true,
 }: ServiceOptions = {}): Service => {
-  const settings: Settings = { ephemeralLimitBytes, multiReadBytes, hasExtendedTypes, hasSasl, enforcesQuotas }
+  const settings: Settings = { ephemeralLimitBytes, multiReadBytes, hasExtendedTypes, hasSasl, hasX509, enforcesQuotas }
   const tree = makeTree()
   const sessions = new Set<SessionId>()
   const state: State = { tree, sessions }

@@ -6,6 +6,7 @@ import type { Settings } from '../../model/sequential/context.js'
 export const modelSettingsOf = ({ service, limits, ephemeralLimitBytes }: ServerConfig): Settings => ({
   hasExtendedTypes: service.hasExtendedTypes,
   hasSasl: service.sasl !== undefined,
+  hasX509: service.x509 !== undefined,
   enforcesQuotas: service.enforcesQuotas,
   ephemeralLimitBytes,
   multiReadBytes: limits.multiReadBytes,

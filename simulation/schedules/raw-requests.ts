@@ -3,12 +3,12 @@
  * more likely.
  */
 import * as fc from 'fast-check'
-import type { Acl } from '../../src/service/acl.js'
+import type { Acl, Id } from '../../src/service/acl.js'
 import { ANYONE, permission } from '../../src/service/acl.js'
 import type { NodeRead, Request } from '../../src/service/request.js'
 import type { RawData, RawOperation, RawRequest, RawWrite } from '../world/raw-request.js'
 import { SASL_USER, saslAttempts } from '../world/sasl-logins.js'
-import { digestIdOf, SUPER_CREDENTIAL } from '../world/service-profile.js'
+import { digestIdOf, SUPER_CREDENTIAL, USER_SUBJECT } from '../world/service-profile.js'
 import { between, merged, objects, weighted } from './combinators.js'
 
 /**
@@ -23,21 +23,39 @@ const EDGE_NAMES = [
   ...Array.from('\0\x1f ~\x7f\x9f\xa0\ud7ff\uf8ff\uf900\uffef\ufff0'),
 ]
 
-const CREDENTIALS = ['bob:pw1', 'bob:other', 'zoë😀:p:w'] as const
+const CREDENTIALS = ['bob:pw1', 'bob:other', 'zoë😀:p:w', 'eve'] as const
 
-const validId = fc.constantFrom(
-  ANYONE,
-  ANYONE,
-  { scheme: 'auth', id: '' },
-  { scheme: 'sasl', id: SASL_USER },
-  ...CREDENTIALS.map((each) => ({ scheme: 'digest', id: digestIdOf(each) })),
-  ...['10.0.0.1', '10.0.0.2/31', '10.0.0.0/30', '10.0.1.0/24', '0.0.0.0/0'].map((id) => ({ scheme: 'ip', id })),
+const idsOf = (scheme: string, ...ids: readonly string[]): readonly Id[] => ids.map((id) => ({ scheme, id }))
+
+/** Identities that some raw client has, or just misses. Each scheme is equally likely. */
+const validId = fc.oneof(
+  ...[
+    [ANYONE],
+    idsOf('auth', ''),
+    idsOf('sasl', SASL_USER),
+    idsOf('x509', USER_SUBJECT),
+    idsOf('digest', ...CREDENTIALS.map(digestIdOf)),
+    idsOf('ip', '10.0.0.1', '10.0.0.2/31', '10.0.0.0/30', '10.0.1.0/24', '0.0.0.0/0', '10.0.0.0/32'),
+    idsOf('ip', '2001:db8::1:3', '2001:DB8::1:2/127', '2001:db8::1:0/127', '2001:db8::/111', '2001:db8::/112', '::/0'),
+  ].map((ids) => fc.constantFrom(...ids)),
 )
 
+/** Identities that are just valid, in the syntax of each scheme. One ACL tries them all. */
+const UNUSUAL_IDS = [
+  ...idsOf('digest', ':h', 'u:h::', `u:${'h'.repeat(70)}`),
+  ...idsOf('sasl', 'u@R', 'u/h@R', 'a/b/c', '@'),
+  ...idsOf('x509', 'CN=a\\,b', 'CN="a,b";O=c+2.5.4.3=d', ' cn =', 'C=a=b'),
+  ...idsOf('ip', '255.255.255.255/32', '+010.0.-0.٩/+0', '1:2:3:4:5:6:7:FFFF/128', '1:2:3:4:5:6:7::'),
+]
+
 const invalidId = fc.constantFrom(
-  { scheme: 'world', id: 'bob' },
-  ...['digest', 'sasl', 'x509', 'super'].map((scheme) => ({ scheme, id: 'a@b@c' })),
-  ...['10.0.0.256', '10.0.0.1/33', '10.0.1'].map((id) => ({ scheme: 'ip', id })),
+  ...idsOf('world', 'bob'),
+  ...idsOf('super', ''),
+  ...idsOf('digest', 'u', 'u:', 'u:h:h', '::'),
+  ...idsOf('sasl', 'a@b@c', 'a@b/c', 'a/b/c@d', '@/'),
+  ...idsOf('x509', 'bob', '=bob', 'CN=a,b', 'a;CN=b', 'CN="a', 'C N=a'),
+  ...idsOf('ip', '10.0.0.256', '10.0.0.1/33', '10.0.1', '1.2.3.4.5', '1.2.3.-4', '1.2..4', '1.2.3.a', '1.2.3.4/'),
+  ...idsOf('ip', '::/129', '1::2::3', '::1.2.3.4', '::1%eth0', '::00001', '1:2:3:4::5:6:7:8'),
 )
 
 const { ALL, READ, WRITE, CREATE, DELETE, ADMIN } = permission
@@ -154,6 +172,55 @@ const auth = objects(
   },
 )
 
+/** Paths that are invalid, or that belong to the server. */
+const ODD_PATHS = [
+  '',
+  '/',
+  'a',
+  '/a/',
+  '/a//b',
+  '/a/.',
+  '/a\0',
+  '/zookeeper',
+  '/zookeeper/quota',
+  '/zookeeper/quota/zookeeper_limits',
+]
+
+const withIds = (path: string, ids: readonly Id[]): RawRequest => ({
+  op: 'create',
+  path,
+  acl: [ANYONE, ...ids].map((id) => ({ permissions: ALL, id })),
+})
+
+/** A request that one rule of validation just accepts or refuses. It leaves `path` open to all clients. */
+const borderline: OnPath = (path) => {
+  const child = `${path}/x`
+  const alone = (each: RawOperation): RawRequest => (each.op === 'check' ? { op: 'multi', operations: [each] } : each)
+  return weighted<RawRequest>(
+    [4, invalidId.map((id) => withIds(child, [id]))],
+    [1, fc.constant(withIds(child, UNUSUAL_IDS))],
+    [4, fc.constantFrom(...EDGE_NAMES).map((name) => ({ op: 'create', path: `${path}/${name}` }))],
+    [
+      3,
+      fc
+        .constantFrom(...ODD_PATHS)
+        .chain(operation)
+        .map(alone),
+    ],
+    [1, objects({ op: 'setACL' }, { path: fc.constantFrom(...ODD_PATHS) })],
+    [
+      2,
+      objects(
+        {},
+        { op: fc.constantFrom('exists', 'getChildren2', 'getAllChildrenNumber'), path: fc.constantFrom(...ODD_PATHS) },
+      ),
+    ],
+    // A fresh name reaches the rules that follow the test for an existing node.
+    [3, fc.nat(999).chain((n) => create(`${child}${n}`))],
+    [3, fc.nat(999).chain((n) => create(`${child}${n}`).map((each) => ({ op: 'multi', operations: [each] })))],
+  )
+}
+
 /** A request type of the protocol without an arbitrary is a compile error. */
 const arbitraries = {
   create,
@@ -171,6 +238,8 @@ const arbitraries = {
   // Each count is slightly below one in `createChildren`, so that a few children remain.
   deleteChildren: (path) => objects({ op: 'deleteChildren', path }, { count: fc.constantFrom(19, 190, 1190) }),
   quota,
+  borderline,
+  check: (path) => fc.constant({ op: 'multi', operations: [{ op: 'check', path }] }),
   delete: (path) => objects({ op: 'delete', path }, { version }),
   deleteContainer: (path) => fc.constant({ op: 'deleteContainer', path }),
   setData: (path) => objects({ op: 'setData', path }, { data, version }),
@@ -192,7 +261,7 @@ const arbitraries = {
   checkWatches: (path) => objects({ op: 'checkWatches', path }, { watcherType: between(1, 6) }),
   removeWatches: (path) => objects({ op: 'removeWatches', path }, { watcherType: between(1, 6) }),
   auth: () => auth,
-  sasl: () => objects({ op: 'sasl' }, { attempt: fc.oneof(fc.constant('valid'), fc.constantFrom(...saslAttempts)) }),
+  sasl: () => objects({ op: 'sasl' }, { attempt: fc.constantFrom('valid', 'valid', 'superUser', ...saslAttempts) }),
   whoAmI: () => fc.constant({ op: 'whoAmI' }),
   sync: (path) => fc.constant({ op: 'sync', path }),
   ping: () => fc.constant({ op: 'ping' }),

@@ -90,7 +90,7 @@ export const requestOfRaw = (raw: RawRequest, seen: Zxid): Request => {
     case 'auth':
       return { op: 'auth', scheme: raw.scheme, auth: new TextEncoder().encode(raw.credential) }
     case 'sasl':
-      return { op: 'sasl', token: saslTokens[raw.attempt] }
+      return { op: 'sasl', token: saslTokens[raw.attempt].bytes }
     default:
       return raw
   }

@@ -4,8 +4,8 @@
  * `replica` is the model of the database, which predicts each response. `ids` are the authenticated identities.
  */
 import * as Zxids from '../../../src/core/zxid.js'
-import type { ServerEffect } from '../../../src/server/effect.js'
-import type { Id } from '../../../src/service/acl.js'
+import type { AuditEntry, ServerEffect } from '../../../src/server/effect.js'
+import { type Id, SUPER } from '../../../src/service/acl.js'
 import type { ReadRequest, Request } from '../../../src/service/request.js'
 import type { Reply } from '../../../src/service/response.js'
 import type { SessionId } from '../../../src/service/session.js'
@@ -17,7 +17,7 @@ import { changesOf, errorOf } from './replica.js'
 import type { ObservedStep } from '../step.js'
 import { expectEqual } from '../step.js'
 import { WatchModel } from './watches.js'
-import { SASL_USER, saslTokens } from '../../world/sasl-logins.js'
+import { SASL_CHALLENGE, SASL_SUPER_USER, saslTokens } from '../../world/sasl-logins.js'
 
 const OK: Result = { error: 'OK' }
 
@@ -31,6 +31,8 @@ export class ConnectionCheck {
   endedAt: Zxids.Zxid | undefined
   timeoutMs = 0
   isLocal = false
+  /** An old client omits the read-only flag, and cannot read a response that has it. */
+  hasReadOnlyFlag = true
   /** Unanswered requests, in the order in which they must be answered. */
   readonly pending: ReceivedRequest[] = []
   readonly watches = new WatchModel()
@@ -72,7 +74,7 @@ export class ConnectionCheck {
     if (this.areWatchesKnown || !('watcherType' in request))
       expectEqual(step, outcome ? 'WRITE-LINEARIZABLE' : 'OSC', subject, resultOf(reply), expected)
     checkTimestamps(step, replica, reply, subject)
-    if (outcome?.zxid !== undefined && request.op !== 'closeSession') checkAudit(step, request, expected, next)
+    if (outcome?.zxid !== undefined && request.op !== 'closeSession') checkAudit(step, this, request, expected, next)
     // The server must close the connection after these two responses.
     if (request.op === 'closeSession' || request.op === 'unimplemented') this.closing = 'required'
     // If a setWatches is next, the server may already have sent events that the model has yet to predict.
@@ -126,9 +128,9 @@ export class ConnectionCheck {
       case 'auth':
         return this.authenticate(request.scheme, new TextDecoder().decode(request.auth ?? undefined))
       case 'sasl':
-        return this.logIn(request.token)
+        return this.logIn(step, request.token, reply)
       case 'whoAmI': {
-        const clients = this.ids.map(({ scheme, id }) => ({ scheme, user: id.split(':')[0] }))
+        const clients = this.ids.map((id) => ({ scheme: id.scheme, user: userOf(id) }))
         expectEqual(step, 'READ-1', 'response to whoAmI', reply.body, { op: 'whoAmI', clients })
         return OK
       }
@@ -162,12 +164,22 @@ export class ConnectionCheck {
   }
 
   /** Returns the expected result of a SASL step. The first token requests the challenge, and the second answers it. */
-  private logIn(token: Uint8Array | null): Result {
+  private logIn(step: ObservedStep, token: Uint8Array | null, { body }: Reply): Result {
     this.saslTokens += 1
-    if (this.saslTokens === 1) return OK
-    if (this.saslTokens > 2 || token !== saslTokens.valid) return this.failAuthentication()
-    this.ids = [...this.ids, { scheme: 'sasl', id: SASL_USER }]
+    const login =
+      this.saslTokens === 2 ? Object.values(saslTokens).find(({ bytes }) => bytes === token)?.accepted : undefined
+    const expected = this.saslTokens === 1 ? SASL_CHALLENGE : login?.response
+    if (expected === undefined) return this.failAuthentication()
+    expectEqual(step, 'READ-1', 'response to sasl', body, { op: 'sasl', token: new TextEncoder().encode(expected) })
+    if (login !== undefined) this.addIdentity({ scheme: 'sasl', id: login.user }, login.user === SASL_SUPER_USER)
     return OK
+  }
+
+  /** Adds an identity that the client has proved, unless it has that already. */
+  addIdentity(own: Id, isSuperUser: boolean): void {
+    for (const proved of isSuperUser ? [SUPER, own] : [own])
+      if (!this.ids.some(({ id, scheme }) => id === proved.id && scheme === proved.scheme))
+        this.ids = [...this.ids, proved]
   }
 
   private failAuthentication(): Result {
@@ -180,14 +192,19 @@ export class ConnectionCheck {
     // Every connection has its `ip` identity from the start.
     if (scheme === 'ip') return OK
     if (scheme !== 'digest') return this.failAuthentication()
-    const proved = [
-      ...(credential === SUPER_CREDENTIAL ? [{ scheme: 'super', id: '' }] : []),
-      { scheme, id: digestIdOf(credential) },
-    ]
-    this.ids = [...this.ids, ...proved.filter(({ id }) => !this.ids.some((known) => known.id === id))]
+    this.addIdentity({ scheme, id: digestIdOf(credential) }, credential === SUPER_CREDENTIAL)
     return OK
   }
 }
+
+/** Returns the name under which a server shows an identity. It never shows a password's digest. */
+const userOf = ({ id, scheme }: Id): string => (scheme === 'digest' ? id.replace(/:.*/s, '') : id)
+
+/** The names of the create modes in ZooKeeper's audit log. */
+const NODE_TYPES = [
+  ...['persistent', 'ephemeral', 'persistent_sequential', 'ephemeral_sequential', 'container'],
+  ...['persistent_with_ttl', 'persistent_sequential_with_ttl'],
+]
 
 /** Checks the creation and modification times in every stat of a response. `subject` names the response. */
 const checkTimestamps = (step: ObservedStep, replica: ModelReplica, { body }: Reply, subject: string): void => {
@@ -202,27 +219,34 @@ const checkTimestamps = (step: ObservedStep, replica: ModelReplica, { body }: Re
  * Checks the audit entries in `effect`, which follows the response to a write. Each change needs one entry. A failed
  * multi has a single entry.
  */
-const checkAudit = (step: ObservedStep, request: Request, result: Result, effect: ServerEffect | undefined): void => {
+const checkAudit = (
+  step: ObservedStep,
+  { ids, session }: ConnectionCheck,
+  request: Request,
+  result: Result,
+  effect: ServerEffect | undefined,
+): void => {
   // Entries without `users` do not come from a client's request.
   const entries = effect?.kind === 'Audited' ? effect.entries.filter(({ users }) => users !== undefined) : []
-  const outcome = errorOf(result) === 'OK' ? 'success' : 'failure'
-  const changes = changesOf(request).flatMap((part, index) => {
+  const isFailure = errorOf(result) !== 'OK'
+  const changes = changesOf(request).flatMap((part, index): readonly Partial<AuditEntry>[] => {
     // A version check is not audited.
     if (part.op === 'check') return []
     // Only creates have `flags`. All kinds of create share one name, and log the path actually created.
-    const operation = 'flags' in part ? 'create' : part.op
-    const partResult = result.results?.[index] ?? result
-    return [{ operation, path: partResult.path ?? part.path, outcome }]
+    if (!('flags' in part)) return [{ operation: part.op, path: part.path }]
+    const { path = part.path } = result.results?.[index] ?? result
+    return [{ operation: 'create', path, nodeType: NODE_TYPES[part.flags] ?? 'unknown' }]
   })
-  if (request.op === 'setACL') changes.push({ operation: 'setAcl', path: request.path, outcome })
-  const expected =
-    request.op === 'multi' && outcome === 'failure' ? [{ operation: 'multiOperation', outcome }] : changes
+  if (request.op === 'setACL') changes.push({ operation: 'setAcl', path: request.path, acl: request.acl ?? [] })
+  const users = ids.map(userOf).filter((user) => user !== '')
+  const common = { session, users, address: ids[0]?.id, result: isFailure ? 'failure' : 'success' }
+  const expected = request.op === 'multi' && isFailure ? [{ operation: 'multiOperation' }] : changes
   if (expected.length > 0)
     expectEqual(
       step,
       'ACCOUNTING',
       'audit entries',
-      entries.map(({ operation, path, result }) => ({ operation, path, outcome: result })),
-      expected,
+      entries,
+      expected.map((each) => ({ ...common, ...each })),
     )
 }

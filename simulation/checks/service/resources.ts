@@ -16,6 +16,8 @@ export class ResourceCheck {
   /** Connections for which the server has requested a ClientReady event. */
   private readonly awaited = new Set<ConnectionId>()
   private isContinuationScheduled = false
+  /** The forwarded syncs and revalidations that the current leader has not answered. */
+  private unanswered = 0
 
   /** Checks the server's memory limits and counters after a step, and that any unfinished work is scheduled. */
   observe(step: ObservedStep): void {
@@ -25,6 +27,7 @@ export class ResourceCheck {
     const hasDeferredWork = !Watches.isSwept(after.watches) || (after.leadership?.closing.length ?? 0) > 0
     if (after.deferred.length > 0 && !this.isContinuationScheduled) step.report('LIMITS', 'stopped applying')
     checkApplied(step)
+    this.checkForwarding(step)
     if (hasDeferredWork && !this.isContinuationScheduled) step.report('LIMITS', 'did not schedule deferred work')
     expectAtMost(step, 'bytes of committed transactions kept in memory', after.windowBytes, config.limits.windowBytes)
     expectAtMost(step, 'transactions since the last snapshot', after.snapshotSchedule.applied, config.snapCount)
@@ -38,15 +41,42 @@ export class ResourceCheck {
   }
 
   /** Tracks from a step's event and effects which connections are paused and which continuations are outstanding. */
-  private record({ event, effects }: ObservedStep): void {
+  private record({ event, effects, report }: ObservedStep): void {
     if (event.kind === 'Continued') this.isContinuationScheduled = false
     if (event.kind === 'ClientReady') this.awaited.delete(event.connection)
     for (const effect of effects) {
+      const isRepeated =
+        effect.kind === 'ClientContinue'
+          ? this.awaited.has(effect.connection)
+          : effect.kind === 'Continue' && this.isContinuationScheduled
+      if (isRepeated) report('LIMITS', `repeats ${effect.kind} while one is outstanding`)
       if (effect.kind === 'Continue') this.isContinuationScheduled = true
       if (effect.kind === 'ClientContinue') this.awaited.add(effect.connection)
       if (effect.kind === 'ClientPause') this.paused.add(effect.connection)
       if (effect.kind === 'ClientResume') this.paused.delete(effect.connection)
     }
+  }
+
+  /** A learner forwards a request once, in the step that receives it. It forgets each question when its answer arrives. */
+  private checkForwarding(step: ObservedStep): void {
+    const { after, before, effects, event } = step
+    let requests = 0
+    for (const packet of effects.values().flatMap((effect) => (effect.kind === 'Send' ? [effect.packet] : []))) {
+      const op = packet.type === 'REQUEST' ? packet.request.request.op : undefined
+      // The upgrade of a local session precedes its request.
+      if (op !== undefined && op !== 'createSession') requests += 1
+      if (op === 'sync' || packet.type === 'REVALIDATE') this.unanswered += 1
+    }
+    expectAtMost(step, 'requests forwarded in one step', requests, 1)
+    if (event.kind === 'Received' && (event.packet.type === 'SYNC' || event.packet.type === 'REVALIDATED'))
+      this.unanswered -= 1
+    if (after.service !== before.service || after.service.kind === 'NotServing') this.unanswered = 0
+    const { syncs, validations } = after.learnership
+    const known =
+      syncs.length +
+      (validations.size === 0 ? 0 : sumOf(SortedMaps.entries(validations), ([, count]) => Math.max(1, count)))
+    if (known !== this.unanswered)
+      step.report('ACCOUNTING', `waits for ${known} responses of its leader, instead of ${this.unanswered}`)
   }
 
   /**
@@ -64,6 +94,7 @@ export class ResourceCheck {
     // The cost of the queued requests that this server answers without the leader.
     const localWork = localWorkOf(step, connection)
     this.checkBookkeeping(step, connection, localWork)
+    if (former !== undefined) checkCredit(step, former, connection)
     // The fraction of its limits that the queue uses. It is full at 1.
     const load = queueLoadOf(step, connection, localWork)
     // The server decides whether to pause when it queues a request.
@@ -88,6 +119,37 @@ export class ResourceCheck {
       { queuedLoad: localWork, isPaused: reading !== 'on', awaitsClient: responses === 'awaiting' },
     )
   }
+}
+
+/**
+ * Checks the credit of a connection against the messages of one step. The server may wait for the client to read only
+ * after a full batch, because each wait delays the next responses.
+ */
+const checkCredit = (
+  { config: { limits }, effects, event, report }: ObservedStep,
+  former: Connection,
+  connection: Connection,
+): void => {
+  const { credit, id, responses, restored } = connection
+  const sent = effects.flatMap((effect) => (effect.kind === 'ClientSend' && effect.connection === id ? [effect] : []))
+  const queued = Sequences.toArray(former.pending).map(({ xid }) => xid)
+  const isQueued = ({ message }: (typeof sent)[number]): boolean =>
+    message.kind === 'Reply' && queued.includes(message.xid)
+  const isRead = event.kind === 'ClientReady' && event.connection === id
+  const isRenewed = former.responses === 'barrier' ? responses !== 'barrier' : isRead
+  const spent = (isRenewed ? limits.answerBytesPerStep : former.credit) - credit
+  const least = sumOf(sent.filter(isQueued), ({ message }) => sizeOf(message))
+  // A getEphemerals also pays for the nodes that it has skipped.
+  const hasScanned = sent.some(({ message }) => message.kind === 'Reply' && message.body?.op === 'getEphemerals')
+  const most = hasScanned ? Infinity : sumOf(sent, ({ message }) => sizeOf(message))
+  if (spent < least || spent > most)
+    report('ACCOUNTING', `connection ${id} pays ${spent} bytes for responses of ${least} to ${most}`)
+  const isRestoring = restored > 0 || sent.some(({ restoredAt }) => restoredAt !== undefined)
+  const isFull = credit <= 0 || sent.length >= limits.answersPerStep || isRestoring
+  if (responses === 'awaiting' && (former.responses !== 'awaiting' || isRead) && !isFull)
+    report('LIMITS', `connection ${id} waits for its client, although the batch is not full`)
+  if (responses === 'flowing' && credit <= 0)
+    report('LIMITS', `connection ${id} has no credit, but does not wait for its client`)
 }
 
 /** Returns whether the server's outstanding requests or bytes exceed this share of their limit. */
@@ -122,6 +184,13 @@ const checkWatchTable = (step: ObservedStep): void => {
     'totals of all watches',
     { size: watches.size, pathLength: watches.pathLength },
     { size: sumOf(usages, ({ size }) => size), pathLength: sumOf(usages, ({ pathLength }) => pathLength) },
+  )
+  expectEqual(
+    step,
+    'ACCOUNTING',
+    'connections with watches',
+    watches.byConnection.size,
+    usages.filter(({ size }) => size > 0).length,
   )
   expectAtMost(step, 'bytes of all watches', Watches.costOf(watches), limits.watchBytes)
   const registered = sumOf(Watches.KINDS, (kind) =>

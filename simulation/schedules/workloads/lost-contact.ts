@@ -106,6 +106,15 @@ const loseLearner = (setting: Setting): Steps => {
   ]
 }
 
+/** The leases end, but every server keeps its role, because no timer fires. The outage must cost no session (SESS-7.6). */
+const outliveLeases = (setting: Setting): Steps => {
+  const { anyServer, client, options, otherClient, syncLimitMs, tickMs } = setting
+  return using(between(syncLimitMs - tickMs, syncLimitMs + 2 * tickMs), (ms) => [
+    [lock(setting, anyServer), serversOf(options).map((server) => ({ kind: 'stallTimers', server, ms }) as const)],
+    [wait(ms - 10), read(client), read(otherClient), wait(2 * tickMs)],
+  ])
+}
+
 /** An abandoned attempt to resume a session reaches the leader after the client has resumed it elsewhere. */
 const resumeLate = (setting: Setting): Steps => {
   const { client, other, server, third } = setting
@@ -168,6 +177,7 @@ export const lostContact = workloadOf((options) => [
     loseLearner,
     loseLearner,
     resumeLate,
+    outliveLeases,
   ],
   ...(isReconfigurable(options) ? [forgetNonMember, forgetNonMember, syncDuringReconfiguration] : []).flatMap(
     (each) => [each, each],

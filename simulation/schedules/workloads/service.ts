@@ -63,15 +63,31 @@ const permissions = mixOnSubtree([
   ...(['multiRead', 'addWatch', 'getAllChildrenNumber', ...WRITES, ...READS] as const),
 ])
 
-/** A node is created with a random ACL, and every client tries to access it. */
+/** A node with a child gets a random ACL, and every client tries to access it. */
 const freshAcl = repeat(
-  4,
-  using(fc.nat(999), (n) => [
-    (['create2', 'setACL', 'getACL'] as const).map((op) => send([op], [`/p${n}`], [0])),
-    wait(20),
-    SLOTS.map((slot) => send(['getACL', 'setData', 'setACL', ...READS], [`/p${n}`], [slot])),
-  ]),
+  3,
+  using(fc.nat(999), (n) => {
+    const [path, child] = [`/p${n}`, `/p${n}/c`]
+    return [
+      [send(['create2'], [path], [0]), send(['create2'], [child], [0]), send(['setACL'], [path], [0]), wait(20)],
+      SLOTS.map((slot) => [
+        send(['getACL'], [path], [slot]),
+        send(['multiRead', 'getAllChildrenNumber', ...READS], [path], [slot]),
+        either(send(['setData', 'setACL', 'check'], [path], [slot]), send(['create2', 'delete'], [child], [slot])),
+      ]),
+    ]
+  }),
 )
+
+/** Each client takes a new connection, because it may log in with SASL only once on each. A third token is an error. */
+const logins: Episode = ({ anyServer, server }) =>
+  SLOTS.map((slot) => [
+    either(connect(slot, server, 'resume'), connect(slot, anyServer, 'resume')),
+    [maybe(send(['auth'], ['/'], [slot])), repeat(fc.constantFrom(0, 2, 2, 2, 2, 3), send(['sasl'], ['/'], [slot]))],
+    [send(['whoAmI'], ['/'], [slot]), wait(15)],
+  ])
+
+const borderlines = repeat(16, send(['borderline'], ['/a']))
 
 /** The requests of the bundled client, other than one-shot watches, on which the ACL of the node has an effect. */
 const guardedActions = (path: string): fc.Arbitrary<ClientAction> =>
@@ -120,6 +136,24 @@ const watches = [
 
 /** Reads queue up behind a write. The server then answers them in several batches. */
 const pipeline = repeat(2, send(['setData'], ['/a'], [0]), repeat(7, send(READS, ['/a'], [0])))
+
+/** All clients send at once, so the server reaches its limits for all connections together. */
+const flood: Episode = ({ server }) => [
+  [SLOTS.map((slot) => connect(slot, server, 'resume')), wait(30)],
+  [repeat(24, send(['setData', 'sync', 'multi', 'multiRead', 'multiRead', 'setWatches', 'getData'], ['/a'])), wait(50)],
+]
+
+/** The clients of one server watch the same nodes. Some leave with their watches, while others add more. */
+const crowd: Episode = ({ server }) => {
+  const paths = ['/', '/a', '/a/b']
+  const watch = repeat(10, send(['addWatch', 'addWatch', 'setWatches', 'getChildren', 'exists'], paths))
+  const change: RawRequest = { op: 'multi', operations: paths.map((path) => ({ op: 'setData', path })) }
+  const round = [watch, wait(5), { kind: 'rawSend', slot: 0, request: change } as const, wait(20)]
+  return [
+    [SLOTS.map((slot) => connect(slot, server, 'resume')), wait(30), round],
+    [repeat(3, send(['removeWatches'], paths)), SLOTS.map((slot) => maybe(connect(slot, server, 'resume'))), round],
+  ]
+}
 
 /** Clients try each way to a quota's usage while its node is missing, readable and unreadable. */
 const quotaOfRestrictedNode = (path: string): Steps => {
@@ -196,6 +230,22 @@ const move: Episode = ({ server, other, third }) =>
     ]
   })
 
+/** Some sessions return to a new leader just before they would expire, which keeps the others a little longer (SESS-2). */
+const lateReturns: Episode = ({ server, other, third }) => {
+  const servers = [server, other, third]
+  const open = (slot: number, mode: 'new' | 'resume'): Steps => ({
+    kind: 'rawConnect',
+    slot,
+    server,
+    timeoutMs: 4000,
+    mode,
+  })
+  return [
+    [SLOTS.map((slot) => open(slot, 'new')), wait(50), servers.map((id) => crash(id)), servers.map(restart)],
+    [wait(5000, 6000), SLOTS.slice(1).map((slot) => [open(slot, 'resume'), wait(300, 1100)])],
+  ]
+}
+
 /**
  * Injects one of four server faults. `anything` sends random requests, and `reapable` changes TTL nodes and containers.
  * Times are in milliseconds.
@@ -246,16 +296,19 @@ const laggingServers: Workload = (options, length) => {
   ])
 }
 
+/** A request takes far fewer steps than a fault, so this workload is longer than the others. */
+const EPISODE_COMMANDS = 60
+
 const serviceEpisodes = episodes(
   ...[anything, permissions, watches, reapable].flatMap((steps) => [() => steps, () => steps]),
-  ...[freshAcl, pipeline, quotas, heartbeats].map((steps) => () => steps),
-  ...[largeSession, largeSession, move, move, outage, outage, restrictedNode],
+  ...[borderlines, freshAcl, pipeline, quotas, heartbeats].map((steps) => () => steps),
+  ...[largeSession, largeSession, move, move, outage, outage, restrictedNode, flood, crowd, lateReturns],
   // Wide nodes are slow to check, so they are rare.
   (participants) => either(wideNode(participants), [], [], []),
 )
 
 /**
- * Creates a small tree and a restricted node, then runs episodes before and after a few random faults. Finally, clients
+ * Creates a small tree. Every run tries the logins and the rules of access and validation, which take few steps. It then runs episodes before and after a few random faults. Finally, clients
  * move to lagging servers.
  */
 export const service: Workload = (options, length) =>
@@ -265,9 +318,11 @@ export const service: Workload = (options, length) =>
     // Raw client 0 creates the initial nodes.
     RAW_PATHS.slice(0, 4).map((path) => send(['create2'], [path], [0])),
     wait(50),
+    episodes((participants) => [logins(participants), freshAcl, borderlines])(options, 1),
     episodes(restrictedNode)(options, 1),
-    serviceEpisodes(options, 3 * length),
+    episodes(flood, crowd)(options, 1),
+    serviceEpisodes(options, 2 * EPISODE_COMMANDS),
     randomCommands(options, 8),
-    serviceEpisodes(options, length),
+    serviceEpisodes(options, EPISODE_COMMANDS),
     laggingServers(options, length),
   ])

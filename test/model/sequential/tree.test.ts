@@ -40,7 +40,7 @@ it('has the totals of a recount after any changes and undos', async () => {
 })
 
 const context: Context = {
-  ...{ session: 7n, ids: 'everything', zxid: ZERO, hasExtendedTypes: true, hasSasl: false },
+  ...{ session: 7n, ids: 'everything', zxid: ZERO, hasExtendedTypes: true, hasSasl: false, hasX509: false },
   ...{ enforcesQuotas: true, ephemeralLimitBytes: 1_000_000, multiReadBytes: Infinity },
 }
 
