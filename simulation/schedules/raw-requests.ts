@@ -121,7 +121,7 @@ const limit = (max: number): fc.Arbitrary<number> => fc.oneof(fc.constant(-1), f
 
 /** ZooKeeper's quota format: the soft limits, then `=;`, then the hard limits. The bounds are arbitrary. */
 const quotaLimits = fc
-  .tuple(limit(3), limit(8), limit(15), limit(6))
+  .tuple(limit(3), limit(8), limit(10), limit(4))
   .map(
     ([count, bytes, hardBytes, hardCount]) =>
       `count=${count},bytes=${bytes}=;byteHardLimit=${hardBytes};countHardLimit=${hardCount}`,
@@ -213,6 +213,22 @@ const borderline: OnPath = (path) => {
       objects(
         {},
         { op: fc.constantFrom('exists', 'getChildren2', 'getAllChildrenNumber'), path: fc.constantFrom(...ODD_PATHS) },
+      ),
+    ],
+    [
+      1,
+      objects(
+        { op: 'multi' },
+        {
+          operations: anyFlags.map(
+            (flags) =>
+              [
+                { op: 'create', path: child, flags },
+                { op: 'create', path: `${child}/y` },
+                { op: 'delete', path: child },
+              ] as const,
+          ),
+        },
       ),
     ],
     // A fresh name reaches the rules that follow the test for an existing node.

@@ -7,6 +7,9 @@ import { isLeading, learnerOf } from '../../../src/core/leader/learners.js'
 import type { Server } from '../../../src/server/state.js'
 import type { WorldStep } from '../../world/world-hooks.js'
 
+/** Covers the rounding of floating-point times. */
+export const TOLERANCE_MS = 0.001
+
 /** All times are on the leader's monotonic clock. */
 export interface Contact {
   /** The time of the last NEWLEADER, and whether the learner has responded since. */

@@ -12,15 +12,12 @@ import { initial } from '../../../src/server/sessions/lease.js'
 import type { Server } from '../../../src/server/state.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import type { ObservedStep } from '../step.js'
-import { type Contact, type Contacts, isReport, isSynced, isVoting } from './contacts.js'
+import { type Contact, type Contacts, isReport, isSynced, isVoting, TOLERANCE_MS } from './contacts.js'
 
 const NEVER_MS = initial.renewedAtMs
 
 /** The longest age that a grant can carry. */
 const MAX_AGE_MS = 0x7fff_ffff
-
-/** Covers the rounding of floating-point times. */
-const TOLERANCE_MS = 0.001
 
 /** Checks that a serving server has no lease beyond its duration, and loses none before. */
 const checkDuration = ({ after, before, now, report }: ObservedStep, durationMs: number): void => {

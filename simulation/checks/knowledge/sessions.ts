@@ -14,7 +14,7 @@ import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import { hasFired, type ObservedStep } from '../step.js'
 import { isShort, noticeMsOf, termsOf } from '../terms.js'
-import { type Contacts, isSynced } from './contacts.js'
+import { type Contacts, isSynced, TOLERANCE_MS } from './contacts.js'
 
 /** The activity of a session in one step. A `certain` one must extend the session, and any other may. */
 interface Activity {
@@ -114,7 +114,7 @@ export class SessionCheck {
         : Math.max(old.deadlineMs, Math.min(old.deadlineMs + outageMs, fullMs))
     const mayMove = old === undefined || activity !== undefined || hasResumed
     const latestMs = mayMove ? now.monotonicMs + timeoutMs + config.tickTimeMs : old.deadlineMs
-    if (deadlineMs < earliestMs || deadlineMs > latestMs)
+    if (deadlineMs < earliestMs - TOLERANCE_MS || deadlineMs > latestMs + TOLERANCE_MS)
       fail('SESS-2', `has its deadline at ${deadlineMs} ms, instead of between ${earliestMs} and ${latestMs} ms`)
   }
 

@@ -176,6 +176,21 @@ const quotaOfRestrictedNode = (path: string): Steps => {
   ])
 }
 
+/** A fresh subtree grows and shrinks at its quota. One of its nodes may have a quota of its own. */
+const tightQuota = using(fc.nat(999), (n) => {
+  const [path, child] = [`/k${n}`, `/k${n}/c`]
+  const change = send(
+    ['create2', 'create2', 'setData', 'setData', 'delete'],
+    [path, child, `${child}/d`, `${path}/e`],
+    [0],
+  )
+  return [
+    [send(['quota'], [path], [0]), maybe(send(['quota'], [child], [0]))],
+    [[path, child].map((each) => send(['create2'], [each], [0])), repeat(8, change)],
+    [send(['getData'], [`/zookeeper/quota${path}/zookeeper_stats`], [0]), wait(20)],
+  ]
+})
+
 const quotas = [
   using(between(1, 3), (count) => RAW_PATHS.slice(0, count).map((path) => send(['quota'], [path], [0]))),
   mix(['setData', ...WRITES], RAW_PATHS),
@@ -308,7 +323,7 @@ const serviceEpisodes = episodes(
 )
 
 /**
- * Creates a small tree. Every run tries the logins and the rules of access and validation, which take few steps. It then runs episodes before and after a few random faults. Finally, clients
+ * Creates a small tree. Every run tries the logins and the rules of access, validation and quotas, which take few steps. It then runs episodes before and after a few random faults. Finally, clients
  * move to lagging servers.
  */
 export const service: Workload = (options, length) =>
@@ -318,7 +333,7 @@ export const service: Workload = (options, length) =>
     // Raw client 0 creates the initial nodes.
     RAW_PATHS.slice(0, 4).map((path) => send(['create2'], [path], [0])),
     wait(50),
-    episodes((participants) => [logins(participants), freshAcl, borderlines])(options, 1),
+    episodes((participants) => [logins(participants), freshAcl, borderlines, tightQuota])(options, 1),
     episodes(restrictedNode)(options, 1),
     episodes(flood, crowd)(options, 1),
     serviceEpisodes(options, 2 * EPISODE_COMMANDS),
