@@ -62,7 +62,6 @@ const forgetsRemovedIds: Partial<Procedures> = {
   changeMembers: (host, ...rest) => {
     const readFile: Files['readFile'] = async (path) => {
       const bytes = await host.files.readFile(path)
-      if (path.endsWith('last-server-id')) return edited(bytes, () => '0')
       return path.endsWith('roster.json') ? edited(bytes, withoutRemoved) : bytes
     }
     const files = { ...host.files, readFile }

@@ -292,7 +292,7 @@ it('restarts a server, changes the members, waits for its volumes and survives a
   await expectNodes(operator, machine(5), ['7', '8'])
 })
 
-it('upgrades an ensemble from before release 0.1.0 as printed, and then replaces a host', {
+it('upgrades an ensemble from before release 0.1.0, and then replaces a host', {
   ...TIMEOUT,
   tags: 'full',
 }, async () => {
@@ -311,7 +311,7 @@ it('upgrades an ensemble from before release 0.1.0 as printed, and then replaces
       install -m 0644 ${older}/deploy/systemd/zab.service /etc/systemd/system
       systemctl enable --now zab`)
   }
-  const printed = await run('zab init --upgrade')
+  expect(await run('zab init --renew 2>&1')).toContain('reconfigEnabled')
   const untilReady = () =>
     untilTrue('all servers are ready', async () => {
       const { output } = await start('zab status').waitForExit()
@@ -321,12 +321,18 @@ it('upgrades an ensemble from before release 0.1.0 as printed, and then replaces
   await run('zab cli create /hello')
   const stopWriter = await startWriter(operator)
   for (const id of [1, 2, 3]) {
-    await machine(id).run(printedAfter(printed, 'Copy this'))
+    await machine(id).run(`systemctl stop zab
+      (umask 022 && npm install --global --offline --ignore-scripts zab-0.3.0.tgz)
+      sed -i 's/^reconfigEnabled=false/reconfigEnabled=true/' /etc/zab/zoo.cfg
+      install -D -m 0644 -t /etc/systemd/system "$(npm root --global)"/zab/deploy/systemd/*
+      systemctl daemon-reload
+      systemctl start zab`)
     await untilReady()
     const [installed, current] = [machine(id).pathOf('/etc/systemd/system'), join(ROOT, 'deploy/systemd')]
     expect(readFileSync(join(installed, 'zab.service'))).toEqual(readFileSync(join(current, 'zab.service')))
   }
-  for (const line of printedAfter(printed, 'Change no member').trim().split('\n')) await run(line)
+  await run('zab cli ls /')
+  await run('zab member refresh')
   await untilHealthy()
   await replaceHost(operator, 3, 4, 4)
   await expectNodes(operator, machine(4), await stopWriter())

@@ -1,12 +1,13 @@
 /** The directories that earlier builds of `zab init` wrote still open, and a change of their format needs a new recording. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { parse } from '../../src/configuration/zoo-cfg.js'
+import { readEnsemble } from '../../src/operator/folders/commands.js'
 import { valuesIn } from '../../src/operator/folders/settings.js'
-import { STAMP, stampIn, stampOf } from '../../src/operator/folders/zoo-cfg.js'
 import { parseProperties } from '../../src/service/configuration/properties.js'
+import { nodeHost } from '../../src/shell/node/host.js'
 import { readClientFile } from '../../tools/cli/client/client-file.js'
 import { addInit } from '../../tools/cli/commands/init.js'
 import { value } from '../support/decoded.js'
@@ -22,12 +23,6 @@ const textOf = (...names: readonly string[]): string => readFileSync(join(...nam
 
 const settingsOf = (out: string, id: number) => value(parse(textOf(out, `server.${id}/zoo.cfg`), 'zoo.cfg')).settings
 
-/** The test's own changes of paths and ports must not count as the operator's edits. */
-const restamped = (text: string): string => {
-  const { roster, settings } = stampOf(text)
-  return text.replace(new RegExp(`${STAMP} \\w+ \\w+`), `${STAMP} ${settings} ${roster}`)
-}
-
 /** Moves a recorded directory to a temporary path and to free client ports, and the clock to the day after its creation. */
 const install = async (commit: string): Promise<{ readonly out: string; readonly hosts: readonly string[] }> => {
   const out = copyOf(commit, 'init')
@@ -36,8 +31,9 @@ const install = async (commit: string): Promise<{ readonly out: string; readonly
     text
       .replaceAll(join(WORK, 'ensemble'), out)
       .replaceAll(/\b2281([123])\b/g, (_, id: string) => String(ports[Number(id) - 1]))
+  // Without a stamp, a zoo.cfg that agrees with the source has no edit.
   for (const file of filesBelow(out).filter((name) => /\.(cfg|properties|json)$/.test(name)))
-    writeFileSync(join(out, file), restamped(moved(textOf(out, file))))
+    writeFileSync(join(out, file), moved(textOf(out, file)).replace(/^# Checksums.*\n/m, ''))
   const { validFrom } = new X509Certificate(textOf(out, 'authority/certificate.pem'))
   vi.useFakeTimers({ toFake: ['Date'], now: Date.parse(validFrom) + 86_400_000 })
   onTestFinished(() => void vi.useRealTimers())
@@ -50,7 +46,9 @@ const init = async (...args: readonly string[]): Promise<void> => {
 }
 
 it('has a recording of every released format', () => {
-  expect(commitsWith('init')).toEqual(expect.arrayContaining(['40052a0f', 'a9353fb0', '459d0286', 'deef0115']))
+  expect(commitsWith('init')).toEqual(
+    expect.arrayContaining(['40052a0f', 'a9353fb0', '459d0286', 'deef0115', '31dd8e13']),
+  )
 })
 
 describe.each(commitsWith('init'))('the directory of %s', (commit) => {
@@ -58,12 +56,16 @@ describe.each(commitsWith('init'))('the directory of %s', (commit) => {
     const text = textOf(recorded(commit, 'init'), `server.${id}/zoo.cfg`)
     const { settings, warnings } = value(parse(text, 'zoo.cfg'))
     expect(warnings).toEqual([])
-    expect([undefined, stampOf(text)]).toContainEqual(stampIn(text))
     expect(settings.ensemble.members.map(({ quorumPort }) => quorumPort)).toEqual([28881, 28882, 28883])
     expect(text).toContain(`\nensembleId=${settings.ensembleId}\n`)
     expect(text).toContain(`\nsessionSecrets=${settings.sessionSecrets?.reveal()}\n`)
     for (const tls of [settings.clientTls, settings.quorumTls])
       expect(tls?.keyStore?.path).toBe(join(WORK, `ensemble/server.${id}/server.pem`))
+  })
+
+  it('has no edit as it was written', async () => {
+    const { servers } = value(await readEnsemble(nodeHost, copyOf(commit, 'init')))
+    expect(servers.map(({ standing }) => standing)).toEqual(IDS.map(() => 'member'))
   })
 
   it('gets new certificates from its own CA with --renew', async () => {
@@ -83,9 +85,14 @@ describe.each(commitsWith('init'))('the directory of %s', (commit) => {
   it('keeps every setting through a migration, after which the source alone gives the folders', async () => {
     const { out } = await install(commit)
     const valuesOf = (id: number) => Object.fromEntries(valuesIn(textOf(out, `server.${id}/zoo.cfg`)))
-    for (const id of IDS) appendFileSync(join(out, `server.${id}/zoo.cfg`), `snapCount=500\nmaxClientCnxns=${id}\n`)
+    for (const id of IDS) {
+      appendFileSync(join(out, `server.${id}/zoo.cfg`), `snapCount=500\nmaxClientCnxns=${id}\n`)
+      // Only the migration reads folders.
+      if (!existsSync(join(out, 'last-server-id')))
+        appendFileSync(join(out, 'source/settings.cfg'), `snapCount=500\nserver.${id}.maxClientCnxns=${id}\n`)
+    }
     const [before, password] = [IDS.map(valuesOf), textOf(out, 'clients/admin.password')]
-    await init('--upgrade', '--out-dir', out)
+    await init('--application', 'billing', '--out-dir', out)
     expect(IDS.map(valuesOf)).toEqual(before.map((values) => ({ ...values, reconfigEnabled: 'true' })))
     expect(textOf(out, 'server.2/server.pem')).toBe(textOf(recorded(commit, 'init'), 'server.2/server.pem'))
     for (const name of ['clients', ...IDS.map((id) => `server.${id}`)]) rmSync(join(out, name), { recursive: true })

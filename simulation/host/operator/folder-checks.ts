@@ -12,12 +12,12 @@ import { SILENT } from '../ensemble/run-log.js'
 import { SimulatedNetwork } from '../system/network.js'
 import { verify } from './certificates.js'
 import type { Commits } from './commits.js'
-import { type Directory, folderIn, foldersIn, ownerOf } from './folders.js'
+import { type Directory, editableIn, folderIn, foldersIn, ownerOf, SETTINGS, TRUSTED, wantedBy } from './folders.js'
 import type { Workstation } from './workstation.js'
 
 const AUTHORITY = 'authority/certificate.pem'
 /** No command can write these files again. */
-const PRECIOUS = [AUTHORITY, 'authority/key.pem', 'clients/admin.password'] as const
+const PRECIOUS = [AUTHORITY, 'authority/key.pem', 'clients/admin.password', 'source/admin.password'] as const
 /** Every folder must keep the values that `zab init` has drawn. */
 const SECRETS = ['sessionSecrets', 'DigestAuthenticationProvider.superDigest'] as const
 const CLIENTS = ['admin', 'program'] as const
@@ -41,9 +41,19 @@ const clientHostsIn = (directory: Directory, client: string): readonly string[] 
     ?.split(',')
     .map((address) => address.slice(0, address.lastIndexOf(':'))) ?? []
 
+const followsSource: Check = (directory) =>
+  foldersIn(directory).flatMap((folder) =>
+    unless(
+      JSON.stringify(editableIn(folder)) === JSON.stringify(wantedBy(directory, folder.id)),
+      `folder ${folder.id} has other settings or authorities than the source`,
+    ),
+  )
+
 export class FolderChecks {
   /** The directory after `zab init`. */
-  private original: Directory = new Map()
+  original: Directory = new Map()
+  /** Each directory as its operator has last edited or received it. */
+  private readonly edited = new Map<Workstation, Directory>()
   private readonly laterFounders = new Set<string>()
 
   constructor(
@@ -54,12 +64,19 @@ export class FolderChecks {
   /** Checks the result of `zab init`, and remembers it. */
   adopt(workstation: Workstation): void {
     this.original = workstation.directory
+    this.noteSource(workstation)
     this.checkSurvival(workstation)
     this.checkCurrent(workstation)
   }
 
+  /** Remembers the operator's own version of the source, which no command may change. */
+  noteSource(workstation: Workstation): void {
+    this.edited.set(workstation, workstation.directory)
+  }
+
   /** Checks each change of a folder or a client file. Call it whenever the workstation gets a new directory. */
   watch(workstation: Workstation): void {
+    this.noteSource(workstation)
     const hosts = new Map(foldersIn(workstation.directory).map(({ host, id }) => [id, host]))
     workstation.machine.onChange = (_, path) => {
       for (const id of ownerOf(path)) {
@@ -76,11 +93,14 @@ export class FolderChecks {
 
   /** Checks the directory after any command, even an interrupted one. */
   checkSurvival(workstation: Workstation): void {
-    this.check(workstation, (directory) =>
-      PRECIOUS.flatMap((name) =>
+    this.check(workstation, (directory) => [
+      ...PRECIOUS.flatMap((name) =>
         unless(directory.has(name) && directory.get(name) === this.original.get(name), `${name} is lost`),
       ),
-    )
+      ...[SETTINGS, TRUSTED].flatMap((name) =>
+        unless(directory.get(name) === this.edited.get(workstation)?.get(name), `a command has changed ${name}`),
+      ),
+    ])
   }
 
   /** Checks a folder that the operator is to install. */
@@ -93,6 +113,7 @@ export class FolderChecks {
     const { members } = this.commits.latest
     this.check(workstation, (directory) => [
       ...members.flatMap((member) => this.isComplete(directory, member)),
+      ...followsSource(directory),
       ...foldersIn(directory).flatMap(({ host, id, members: listed }) =>
         members.some((member) => member.id === id)
           ? unless(showMembers(listed) === showMembers(members), `folder ${id} lists ${showMembers(listed)}`)
@@ -122,6 +143,7 @@ export class FolderChecks {
         .join() === hosts[role].toSorted().join()
     this.check(workstation, (directory) => [
       ...unless(hasHosts('participant') && hasHosts('observer'), `the folders list ${showMembers(members)}`),
+      ...followsSource(directory),
       ...members.flatMap((member) => [
         ...this.isComplete(directory, member),
         ...unless(
@@ -141,6 +163,7 @@ export class FolderChecks {
       ...folders.map(({ id }) => `server.${id}/server.pem`),
       ...CLIENTS.map((each) => `clients/${each}.pem`),
     ]
+    this.check(workstation, followsSource)
     this.check(workstation, (directory) =>
       stores.flatMap((name) => {
         const [old, renewed] = [before, directory].map((each) => this.verify(each.get(name)))

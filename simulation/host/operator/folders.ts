@@ -1,5 +1,6 @@
 /** Reads the directory of `zab init` as an operator does, without the code that maintains it. */
-import { memberOf, membersIn } from '../../../src/configuration/server-lines.js'
+import { pemBlocksIn } from '../../../src/configuration/pem-blocks.js'
+import { memberOf, membersIn, valueIn } from '../../../src/configuration/server-lines.js'
 import type { Member, ServerId } from '../../../src/core/configuration.js'
 import type { SimulatedDisk } from '../system/disk.js'
 
@@ -43,3 +44,32 @@ export const ownerOf = (path: string): readonly ServerId[] =>
 /** Returns the folders that have a zoo.cfg. */
 export const foldersIn = (directory: Directory): readonly Folder[] =>
   [...directory.keys()].flatMap(ownerOf).map((id) => folderIn(directory, id))
+
+export const SETTINGS = 'source/settings.cfg'
+export const TRUSTED = 'source/trusted.pem'
+
+/** Operators add the first key, and omit the second. The simulated servers use neither. */
+export const EDITED_KEYS = ['ssl.handshakeDetectionTimeoutMillis', 'client.certReload'] as const
+
+/** The parts of a folder that operators edit. */
+export interface Editable {
+  /** The values of `EDITED_KEYS`. */
+  readonly values: readonly (string | undefined)[]
+  readonly trusted: readonly string[]
+}
+
+/** Returns what a folder has. */
+export const editableIn = ({ trustStore, zooCfg }: Folder): Editable => ({
+  values: EDITED_KEYS.map((key) => valueIn(zooCfg, key)),
+  trusted: pemBlocksIn('', trustStore).toSorted(),
+})
+
+/** Returns what the source gives a server, by the table in docs/operate.md. */
+export const wantedBy = (directory: Directory, id: ServerId): Editable => {
+  const get = (key: string): string | undefined => valueIn(directory.get(SETTINGS) ?? '', key)
+  const isOmitted = (key: string): boolean => get(`server.${id}.omits`)?.split(',').includes(key) === true
+  return {
+    values: EDITED_KEYS.map((key) => (isOmitted(key) ? undefined : (get(`server.${id}.${key}`) ?? get(key)))),
+    trusted: pemBlocksIn('', directory.get(TRUSTED) ?? '').toSorted(),
+  }
+}

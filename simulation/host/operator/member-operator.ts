@@ -9,7 +9,9 @@ import type { Server } from '../ensemble/server.js'
 import { installGenerated, type Membership, PORTS } from '../ensemble/installation.js'
 import { type Colleague, HIDDEN_MS, type Interruption, type MemberCommand, type Moment } from '../schedule/schedule.js'
 import type { Change } from '../../../src/operator/members/next-step.js'
+import { showRefusal } from '../../../src/operator/members/refusal.js'
 import { Commits } from './commits.js'
+import { Editor } from './editor.js'
 import { FolderChecks } from './folder-checks.js'
 import { folderIn, OUT } from './folders.js'
 import { Hosts } from './hosts.js'
@@ -28,6 +30,7 @@ export class MemberOperator {
   private readonly commits: Commits
   private readonly folders: FolderChecks
   private readonly hosts: Hosts
+  private readonly editor: Editor
   /** True once `zab member` has succeeded on the first workstation. */
   private isRefreshed = false
   /** The functions that wait for a moment of the first operator, or by default for the end of all tasks. */
@@ -42,6 +45,7 @@ export class MemberOperator {
     this.commits = new Commits(ensemble)
     this.folders = new FolderChecks(ensemble, this.commits)
     this.hosts = new Hosts(ensemble)
+    this.editor = new Editor(ensemble, this.folders, this.workstation)
     ensemble.hooks.push(this.commits)
   }
 
@@ -83,17 +87,20 @@ export class MemberOperator {
   /** Performs the tasks with all their remedies. `ensemble.requested` is not empty until then. */
   async run(command: MemberCommand): Promise<void> {
     const { ensemble, hosts } = this
-    const { colleague, hidden, keepsOld, lost = [] } = command
+    const { colleague, edits, hidden, keepsOld, lost = [] } = command
     ensemble.requested = [...this.remainders(command)]
     hosts.lose(lost)
     if (hidden !== undefined) this.hide(hidden)
     const setting = this.settingOf(colleague !== undefined)
     const change = changeOf(setting, command)
+    if (edits !== undefined) await this.editor.perform(edits, () => this.attempt(command, change))
     const first = new Task(setting, command)
     const performed = first.perform(change)
     await Promise.all([performed, colleague && this.join(colleague, command, setting, change, performed)])
     // The folders must now include the colleague's changes.
     if (colleague?.hasCopy) await this.refresh()
+    // A refused command leaves deleted files and old copies as they are, and a later reinstallation needs the folders.
+    if (edits !== undefined && !first.hasSucceeded) await new Task(setting, { action: 'renew' }).perform(change)
     this.isRefreshed ||= first.hasSucceeded || colleague?.hasCopy === true
     hosts.retire(keepsOld === true)
     ensemble.adopt(ensemble.membership)
@@ -154,6 +161,23 @@ export class MemberOperator {
   /** Until a refresh, the folders are those of a new ensemble, and must be able to found it. */
   async installElsewhere(): Promise<void> {
     if (this.isRefreshed) await this.folders.checkSecondEnsemble(this.workstation)
+  }
+
+  /** Runs a command that must refuse at once. Returns the text of its refusal, or undefined if it proceeds. */
+  private attempt({ action }: MemberCommand, change: Change): Promise<string | undefined> {
+    const { procedures, workstation } = this
+    return workstation.run('a command beside an edited file', new Set(), async (host) => {
+      if (action === 'renew') {
+        const renewed = await procedures.renewCertificates(host, OUT)
+        return isLeft(renewed) ? renewed.left.message : undefined
+      }
+      const proceeds = Promise.withResolvers<undefined>()
+      const changing = procedures.changeMembers(host, { change, out: OUT, credentials: [] }, () =>
+        proceeds.resolve(undefined),
+      )
+      const result = await Promise.race([changing, proceeds.promise])
+      return result && isLeft(result) && result.left.code === 'no-directory' ? showRefusal(result.left) : undefined
+    })
   }
 
   /** Performs the colleague's task. It starts at its moment, or else after the first task. */

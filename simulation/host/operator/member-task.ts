@@ -163,7 +163,7 @@ export class Task {
       case 'broken-path':
       case 'request-failed':
         return change
-      // No schedule edits the directory, so it must stay usable.
+      // The operator has followed the remedy for each edit, so the directory must be usable.
       case 'no-directory':
       case 'no-folder':
         ensemble.log.report('ZAB-FOLDERS', `zab member refuses: ${refusal.problem}`)

@@ -196,7 +196,23 @@ export interface MemberCommand extends MemberTask {
   /** Leaves a removed host running, or lets it boot again. */
   readonly keepsOld?: true
   readonly colleague?: Colleague
+  /** The first operator makes these edits before the task. */
+  readonly edits?: readonly Edit[]
 }
+
+/** An edit of the directory of `zab init`. It has no effect unless the server has a folder. */
+export interface Edit {
+  readonly kind: (typeof EDITS)[number]
+  readonly server: ServerId
+  /** If the edit stops a command, the operator discards it, instead of moving it into the source. */
+  readonly isDiscarded?: true
+}
+
+/** Three edits of the source, and then those of a folder. Only the kinds that begin with `folder` may stop a command. */
+export const EDITS = [
+  ...(['commonSetting', 'ownSetting', 'authority', 'oldCopy', 'form', 'serverLine'] as const),
+  ...(['folderSetting', 'folderOmission', 'folderAuthority', 'deletion'] as const),
+] as const
 
 /** This time exceeds the wait of `zab member` before it treats a voter as dead. */
 export const HIDDEN_MS = 15_000

@@ -128,10 +128,13 @@ const showRepetition = ({ isWiped, server, stops }: Repetition): string => {
 }
 
 const showMemberCommand = (command: MemberCommand): string => {
-  const { colleague, hidden, keepsOld, lost } = command
+  const { colleague, edits = [], hidden, keepsOld, lost } = command
   return listed([
     lost && `lose ${showServers(lost)}`,
     hidden && `hide server ${hidden} from the workstations`,
+    ...edits.map(
+      ({ isDiscarded, kind, server }) => `${isDiscarded ? 'try' : 'make'} the edit ${kind} for server ${server}`,
+    ),
     showTask(command),
     keepsOld && 'keep a removed host',
     colleague && showColleague(colleague),

@@ -3,13 +3,14 @@ import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type {
   Colleague,
+  Edit,
   HostCommand,
   Interruption,
   MemberCommand,
   MemberTask,
   Moment,
 } from '../../host/schedule/schedule.js'
-import { GENERATED_RUNBOOKS, MOMENTS } from '../../host/schedule/schedule.js'
+import { EDITS, GENERATED_RUNBOOKS, MOMENTS } from '../../host/schedule/schedule.js'
 import { between, merged, objects, weighted } from '../combinators.js'
 import { type Cast, countTo, minorityOf } from './cast.js'
 import { all, either, type HostSteps, load, sometimes, stop, syncs, wait, write } from './steps.js'
@@ -169,9 +170,18 @@ const colleagues = (plan: Plan): fc.Arbitrary<Colleague> =>
     ),
   )
 
+/** Several edits often meet in one folder, because an ensemble has few. */
+const editsBefore = ({ observers, voters }: Plan): fc.Arbitrary<Pick<MemberCommand, 'edits'>> => {
+  const edit: fc.Arbitrary<Edit> = merged(
+    objects({}, { kind: fc.constantFrom(...EDITS), server: fc.constantFrom(...voters, ...observers) }),
+    weighted([2, fc.constant({})], [1, fc.constant({ isDiscarded: true } as const)]),
+  )
+  return weighted([1, fc.constant({})], [1, objects({}, { edits: fc.array(edit, { minLength: 1, maxLength: 6 }) })])
+}
+
 const circumstances = (plan: Plan): fc.Arbitrary<Omit<MemberCommand, 'action' | 'kind'>> =>
   merged(
-    merged(habits, fc.constantFrom({}, { keepsOld: true } as const)),
+    merged(merged(habits, editsBefore(plan)), fc.constantFrom({}, { keepsOld: true } as const)),
     weighted([3, fc.constant({})], [2, objects({}, { colleague: colleagues(plan) })]),
   )
 
@@ -246,9 +256,10 @@ const memberTrouble = (cast: Cast, command: MemberCommand, involved: readonly Se
  * boots with them.
  */
 const aftermath = (cast: Cast, members: readonly ServerId[]): HostSteps => {
+  const edits = editsBefore({ voters: members, observers: [], lastId: 0 })
   const wipe = objects({ kind: 'replaceData' }, { server: fc.constantFrom(...members) })
   return [
-    sometimes(25, merged(fc.constant({ kind: 'member' } as const), upkeep), { kind: 'settle' }),
+    sometimes(25, merged(merged(fc.constant({ kind: 'member' } as const), upkeep), edits), { kind: 'settle' }),
     sometimes(40, { kind: 'installElsewhere' }),
     sometimes(
       60,

@@ -32,31 +32,52 @@ import {
 import { APPLICATION_NAME, type Source } from './source.js'
 import { type Plan, whileLocked, writePlan, type Written } from './write.js'
 
-/** Reads the source under the lock, and writes what `decide` makes of it. Also returns the plan. */
-const update = <P extends Plan>(
-  host: FolderHost,
+/** Reads the source, and runs `work` while no other command writes to the directory. */
+const withSource = <A>(
+  host: Pick<FolderHost, 'files' | 'lock'>,
   out: string,
-  decide: (source: Source, contents: Contents) => Outcome<P> | Promise<Outcome<P>>,
-): Promise<Outcome<Written & { readonly plan: P }>> => {
+  work: (source: Source, contents: Contents) => Promise<Outcome<A>>,
+): Promise<Outcome<A>> => {
   const run = async () => {
     // The lock would leave a file in a directory that is not ours.
     const first = await readContents(host.files, out)
     if (isLeft(first)) return first
     const checked = first.right.files.has(FILES.roster) ? first : sourceIn(first.right)
-    return isLeft<unknown>(checked) ? checked : whileLocked(host, out, readAndWrite)
+    return isLeft<unknown>(checked) ? checked : whileLocked(host, out, readAndWork)
   }
-  const readAndWrite = async () => {
+  const readAndWork = async () => {
     const contents = await readContents(host.files, out)
     if (isLeft(contents)) return contents
     const source = sourceIn(contents.right)
-    const plan = isLeft(source) ? source : await decide(source.right, contents.right)
-    if (isLeft(plan)) return plan
-    return map((written: Written) => ({ ...written, plan: plan.right }))(
-      await writePlan(host, contents.right, plan.right),
-    )
+    return isLeft(source) ? source : work(source.right, contents.right)
   }
   return run().catch(refuseFailure)
 }
+
+/** Returns the servers that the directory knows. It refuses whatever would stop a later change of the directory. */
+export const readEnsemble = (
+  host: Pick<FolderHost, 'files' | 'lock'>,
+  out: string,
+): Promise<Outcome<ExistingEnsemble>> => withSource(host, out, ({ ensemble }) => Promise.resolve(right(ensemble)))
+
+/** Writes what `decide` makes of the source. Also returns the plan. */
+const update = <P extends Plan>(
+  host: FolderHost,
+  out: string,
+  decide: (source: Source, contents: Contents) => Outcome<P> | Promise<Outcome<P>>,
+): Promise<Outcome<Written & { readonly plan: P }>> =>
+  withSource(host, out, async (source, contents) => {
+    const plan = await decide(source, contents)
+    if (isLeft(plan)) return plan
+    return map((written: Written) => ({ ...written, plan: plan.right }))(await writePlan(host, contents, plan.right))
+  })
+
+/** Returns the plan that records what the running servers report. */
+const following = (source: Source, live: LiveMembers, purpose: Plan['purpose']): Plan => ({
+  source: { ...source, ensemble: withLiveMembers(source.ensemble, live) },
+  purpose,
+  knowsMembers: true,
+})
 
 /** Gives every live member a folder with the live lines and ensemble id, and deletes the folders of removed servers. */
 export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers): Promise<Outcome<Written>> =>
@@ -64,7 +85,7 @@ export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers)
     const note = `${out} keeps its members, because another command has recorded later ones than the leader has reported`
     return isOutdated(live, source.ensemble)
       ? right({ source, purpose: 'refresh', note })
-      : right({ source: { ...source, ensemble: withLiveMembers(source.ensemble, live) }, purpose: 'refresh' })
+      : right(following(source, live, 'refresh'))
   })
 
 /**
@@ -79,15 +100,16 @@ export const issueServer = async (
   leaving: ServerId | undefined,
 ): Promise<Outcome<Written & { readonly member: Member }>> => {
   const written = await update(host, out, (before): Outcome<Plan & { readonly member: Member }> => {
-    const current = withLiveMembers(before.ensemble, live)
+    const refreshed = following(before, live, 'issue')
+    const current = refreshed.source.ensemble
     const staying = serversWith(current, 'member')
       .map(specOf)
       .filter(({ id }) => id !== leaving)
     const spec: ServerSpec = { id: current.lastId + 1, role: 'observer', ...withFreePorts(entry, staying) }
     const problem = checkSharedHosts([...staying, spec], current) ?? checkAddresses([...staying, spec])
     if (problem !== undefined) return refuse('bad-request', problem)
-    const source = { ...before, ensemble: withCandidate(current, spec, leaving) }
-    const plan = { source, purpose: 'issue', newIds: [spec.id], member: advertisedMemberOf(spec) } as const
+    const source = { ...refreshed.source, ensemble: withCandidate(current, spec, leaving) }
+    const plan = { ...refreshed, source, newIds: [spec.id], member: advertisedMemberOf(spec) }
     return map(() => plan)(checkNewServer(source, spec.id, current, live.sessionKeyIds))
   })
   return isLeft(written) ? written : right({ ...written.right, member: written.right.plan.member })
@@ -110,7 +132,7 @@ export const renewCertificates = (
           purpose: 'renew',
           note: 'no leader has responded, so the last known members have got certificates',
         })
-      : right({ source: { ...source, ensemble: withLiveMembers(source.ensemble, live) }, purpose: 'renew' })
+      : right(following(source, live, 'renew'))
   })
 
 /**
@@ -130,14 +152,14 @@ export const prepareRestore = (
     if (isLeft(specs)) return refuse('bad-request', specs.left)
     const shared = checkSharedHosts(specs.right, ensemble)
     if (shared !== undefined) return refuse('bad-request', shared)
-    const source = { ...before, ensemble: { ...withListedMembers(ensemble, specs.right), hasStarted: true } }
+    const source = { ...before, ensemble: { ...withListedMembers(ensemble, specs.right), founders: [] } }
     const newIds = specs.right.map(({ id }) => id).filter((id) => id > ensemble.lastId)
     const unsettled = newIds.map((id) => checkNewServer(source, id, ensemble)).find(isLeft)
     if (unsettled !== undefined) return unsettled
     const serving = await findServing(ensemble)
     const remedy = 'To change a running ensemble, use zab member. To restore it, stop all servers first'
     return serving === undefined
-      ? right({ source, purpose: 'issue', newIds })
+      ? right({ source, purpose: 'issue', newIds, knowsMembers: true })
       : refuse('still-serves', `server ${serving} still serves. ${remedy}`)
   })
 
@@ -159,12 +181,4 @@ export const issueApplication = (host: FolderHost, out: string, name: string): P
     return taken === undefined
       ? right({ source: { ...source, applications: [...source.applications, name] }, purpose: 'issue' })
       : refuse('bad-request', `${path.join(out, taken)} is not from zab init. Move it away, or choose another name`)
-  })
-
-/** Enables reconfiguration for all servers, which builds before release 0.1.0 did not. Any command migrates the rest. */
-export const upgradeDirectory = (host: FolderHost, out: string): Promise<Outcome<Written>> =>
-  update(host, out, (source) => {
-    const others = [...source.settings].filter(([key]) => !key.endsWith('.reconfigEnabled'))
-    const settings = new Map([...others, ['reconfigEnabled', 'true'] as const])
-    return right({ source: { ...source, settings }, purpose: 'refresh' } as const)
   })

@@ -29,6 +29,10 @@ export const textIn = ({ files }: Contents, name: string): string | undefined =>
 export const blocksIn = (contents: Contents, name: string, ending = ''): readonly string[] =>
   pemBlocksIn(ending, textIn(contents, name) ?? '')
 
+/** Returns the distinct blocks of these files that belong into a trust store. */
+export const trustIn = (contents: Contents, ...names: readonly string[]): readonly string[] =>
+  [...new Set(names.flatMap((name) => blocksIn(contents, name)))].filter((block) => !block.includes('PRIVATE KEY-----'))
+
 /** Returns the ids of the server folders in ascending order. An interrupted command may leave a folder incomplete. */
 export const folderIdsIn = ({ names }: Pick<Contents, 'names'>): readonly ServerId[] =>
   names.flatMap((name) => parseId(/^server\.(\d+)$/.exec(name)?.[1] ?? '') ?? []).toSorted((one, other) => one - other)

@@ -28,6 +28,7 @@ export const createEnsemble = (
     write: () => found(host, layout, specs),
     repeat: (contents) => {
       const source = contents.files.has(FILES.roster) ? sourceIn(contents) : undefined
+      if (source !== undefined && isLeft(source) && source.left.code === 'edited') return () => Promise.resolve(source)
       if (source === undefined || isLeft(source) || !isUnchangedSince(source.right, layout, specs)) return undefined
       const note = `${layout.out} already had these servers, which keep their keys and their ensemble id`
       return () => writePlan(host, contents, { source: source.right, purpose: 'issue', note })
@@ -35,7 +36,7 @@ export const createEnsemble = (
   })
 
 const isUnchangedSince = ({ ensemble }: Source, { isForSystemd }: Layout, specs: readonly ServerSpec[]): boolean =>
-  !ensemble.hasStarted &&
+  ensemble.founders.length > 0 &&
   ensemble.isForSystemd === isForSystemd &&
   ensemble.servers.map(({ member }) => lineOf(member)).join() === specs.map(advertisedMemberOf).map(lineOf).join()
 
@@ -47,15 +48,17 @@ const found = async (host: FolderHost, layout: Layout, specs: readonly ServerSpe
   ])
   const contents = { out: layout.out, names: [], files }
   const { password, superDigest } = makeSuperuser(host.randomBytes)
+  const [ensembleId, founders] = [makeEnsembleId(host.randomBytes), specs.map(({ id }) => id)]
   const source = {
-    ensemble: withListedMembers({ ...emptyEnsemble(layout), ensembleId: makeEnsembleId(host.randomBytes) }, specs),
+    ensemble: withListedMembers({ ...emptyEnsemble(layout), ensembleId, founders }, specs),
     settings: initialSettings(superDigest, makeSessionSecret(host.randomBytes)),
     trusted: blocksIn(contents, FILES.authority),
+    trustedByClients: blocksIn(contents, FILES.authority),
     applications: [],
     adminPassword: `${password}\n`,
-    seen: [],
+    migrated: [],
   }
-  return writePlan(host, contents, { source, purpose: 'found' })
+  return writePlan(host, contents, { source, purpose: 'issue' })
 }
 
 /** Writes the folders of an ensemble without TLS. It has no source, because no other command changes it. */

@@ -1,134 +1,131 @@
 /** The one function that turns the source into the content of every file, and what it tells the operator. Pure. */
 import path from 'node:path'
-import { isLeft, map, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { isLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { editableOf } from '../../configuration/editable-file.js'
 import { membersIn } from '../../configuration/server-lines.js'
-import type { Settings } from '../../configuration/settings.js'
-import { parse } from '../../configuration/zoo-cfg.js'
-import { showError } from '../../service/configuration/error.js'
 import { hasSameAddresses } from '../../service/configuration/server-line.js'
 import { clientFilesFor } from './client-files.js'
 import { blocksIn, type Contents, textIn } from './contents.js'
 import { FILES, serverFileOf } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import type { Outcome } from './refusal.js'
 import { filedServersIn, type KnownServer, serversWith } from './roster.js'
-import { differingKeys, isRosterKey, SETTINGS_HEADER, valuesIn, withValues } from './settings.js'
+import { differingKeys, isRosterKey, SETTINGS_HEADER, type Values, valuesIn, withValues } from './settings.js'
 import { renderRoster, type Source } from './source.js'
-import { stampIn, stampOf, zooCfgOf } from './zoo-cfg.js'
+import { editedKeysIn, STAMP, stampIn, stampOf } from './stamp.js'
+import { settingsOf, zooCfgOf } from './zoo-cfg.js'
 
 /** A relative path, and the content that the file must have. */
 export type Write = readonly [name: string, bytes: Uint8Array]
 
+/** A derived trust store. */
+export interface TrustStore {
+  readonly name: string
+  /** The file of the source that it follows. */
+  readonly input: string
+  readonly blocks: readonly string[]
+}
+
+/** Returns the trust stores of all folders, and that of the clients. */
+export const storesOf = ({ ensemble, trusted, trustedByClients }: Source): readonly TrustStore[] => [
+  ...filedServersIn(ensemble).map(({ member }) => {
+    return { name: serverFileOf(member.id, 'authority'), input: FILES.trustStore, blocks: trusted }
+  }),
+  { name: FILES.trusted, input: FILES.clientTrustStore, blocks: trustedByClients },
+]
+
+/** For a stamp, each PEM block is a key without a value. */
+export const valuesOfBlocks = (blocks: readonly string[]): Values => new Map(blocks.map((block) => [block, '']))
+
 /**
- * Returns the files that must change, in the order of writing. The source comes first, so that no edit is overwritten
- * before it is stored there. A folder's zoo.cfg comes after its other files.
+ * Returns the files that must change, in the order of writing. The roster follows the rest of the source, because it
+ * completes a migration. A folder's zoo.cfg comes after its other files.
  *
  * @param issued the new certificates with their keys, by their paths
+ * @param knowsMembers whether the command has just learned or chosen the members. Otherwise, a server that runs from
+ *   its folder may have written later lines than the roster has, so its zoo.cfg stays unless the source has changed.
  */
 export const derive = (
   source: Source,
   contents: Contents,
   issued: ReadonlyMap<string, string>,
-  isFounding: boolean,
+  knowsMembers: boolean,
 ): Outcome<readonly Write[]> => {
-  const { adminPassword, ensemble, settings, trusted } = source
+  const { adminPassword, ensemble } = source
   const valid = traverseArray((server: KnownServer) => settingsOf(source, server))(serversWith(ensemble, 'member'))
   if (isLeft(valid)) return valid
   const present = (name: string): string | undefined => textIn(contents, name)
-  const withBlocks = (name: string, blocks: readonly string[]) => [name, pemWith(contents, name, blocks)] as const
-  const texts: readonly (readonly [string, string | undefined])[] = [
-    [FILES.settings, withValues(present(FILES.settings) ?? SETTINGS_HEADER, settings)],
-    withBlocks(FILES.trustStore, trusted),
-    [FILES.roster, renderRoster(source)],
-    [FILES.lastId, `${ensemble.lastId}\n`],
+  // The operator's editor may not have synced these, and a power cut must not undo what the folders already show.
+  const inputs = [
+    [FILES.settings, withValues(present(FILES.settings) ?? SETTINGS_HEADER, source.settings)],
+    [FILES.trustStore, pemWith(contents, FILES.trustStore, source.trusted)],
+    [FILES.clientTrustStore, pemWith(contents, FILES.clientTrustStore, source.trustedByClients)],
+    [FILES.password, adminPassword],
+  ] as const
+  const outputs = [
+    [FILES.roster, renderRoster(source)] as const,
     ...issued,
-    ...filedServersIn(ensemble).flatMap((server) => {
+    ...storesOf(source).map(({ blocks, name }) => [name, stamped(pemWith(contents, name, blocks), blocks)] as const),
+    ...filedServersIn(ensemble).map((server) => {
       const name = serverFileOf(server.member.id, 'zooCfg')
-      const zooCfg = zooCfgOf(source, server, present(name), isFounding)
-      return [withBlocks(serverFileOf(server.member.id, 'authority'), trusted), [name, zooCfg] as const]
+      const [before = '', after] = [present(name), zooCfgOf(source, server, present(name))]
+      const hasSettings = differingKeys(valuesIn(before), valuesIn(after)).every(isRosterKey)
+      return [name, !knowsMembers && hasSettings && stampIn(before) === stampIn(after) ? before : after] as const
     }),
-    // An authority that the servers trust for clients must not be able to certify a server, so clients get only the CA.
-    withBlocks(FILES.trusted, [
-      ...blocksIn(contents, FILES.trusted),
-      ...blocksIn(contents, FILES.authority, 'CERTIFICATE'),
-    ]),
-    [FILES.adminPassword, adminPassword],
+    [FILES.adminPassword, adminPassword] as const,
     ...clientFilesFor(source, contents),
-  ]
-  // The operator's editor may not have synced these two, and a power cut must not undo what the folders already show.
-  const isDue = (name: string, text: string): boolean =>
-    text !== present(name) || name === FILES.settings || name === FILES.trustStore
-  const changed = texts.flatMap(([name, text]) => (text && isDue(name, text) ? [[name, text] as const] : []))
-  return traverseArray(([name, text]: readonly [string, string]) => encode(contents, name, text))(changed)
-}
-
-/** Returns what a server reads from its derived zoo.cfg. Folders are checked when they are read, so an error is the source's. */
-export const settingsOf = (source: Source, server: KnownServer): Outcome<Settings> => {
-  const [{ out }, { id }] = [source.ensemble, server.member]
-  const file = path.join(out, FILES.settings)
-  const parsed = parse(zooCfgOf(source, server), file)
-  if (isLeft(parsed)) return refuse('unusable', parsed.left.map((error) => showError({ ...error, line: 0 })).join('\n'))
-  const { serverId = id } = parsed.right.settings
-  return serverId === id
-    ? right(parsed.right.settings)
-    : refuse(
-        'unusable',
-        `server ${id} would get serverId=${serverId}, and two hosts with one id can lose writes. ` +
-          `Correct that line in ${path.join(out, serverFileOf(id, 'zooCfg'))}, or delete it from ${file}`,
-      )
+  ].filter(([name, text]) => text !== present(name))
+  return right([...inputs, ...outputs].flatMap(([name, text]) => (text ? [encode(contents, name, text)] : [])))
 }
 
 /** Returns a PEM file with exactly these blocks. The text between blocks remains unless one must go. */
 const pemWith = (contents: Contents, name: string, blocks: readonly string[]): string => {
   const [text = '', present] = [textIn(contents, name), blocksIn(contents, name)]
-  const added = [...new Set(blocks)].filter((block) => !present.includes(block))
-  if (present.length === 0 || present.some((block) => !blocks.includes(block))) return [...new Set(blocks)].join('')
+  const added = blocks.filter((block) => !present.includes(block))
+  if (present.length === 0 || present.some((block) => !blocks.includes(block))) return blocks.join('')
   return added.length === 0 ? text : `${text.trimEnd()}\n${added.join('')}`
 }
 
-/** An edit of a properties file changes no byte outside its own lines. */
-const encode = ({ files, out }: Contents, name: string, text: string): Outcome<Write> => {
-  const bytes = files.get(name)
-  if (bytes === undefined || !/\.(cfg|properties)$/.test(name)) return right([name, new TextEncoder().encode(text)])
-  const file = editableOf(bytes, path.join(out, name))
-  // A client file in UTF-16 becomes UTF-8, because a refusal would come in the middle of a change of the members.
-  if (isLeft(file) && name.endsWith('.properties')) return right([name, new TextEncoder().encode(text)])
-  return isLeft(file)
-    ? refuse('unusable', showError(file.left))
-    : map((): Write => [name, file.right.encode(text)])(file)
+const stamped = (pem: string, blocks: readonly string[]): string => {
+  const lines = pem.split(/\r\n?|\n/).filter((line) => !line.trim().startsWith(STAMP))
+  return `${lines.join('\n').trimEnd()}\n${stampOf(valuesOfBlocks(blocks))}\n`
 }
 
-/** Says where edits have gone, and which folders now differ from the files on their hosts. It shows no secret. */
-export const describeChanges = (source: Source, contents: Contents): readonly string[] => {
-  const file = path.join(contents.out, FILES.settings)
-  const stored = textIn(contents, FILES.settings)
-  const keys = stored === undefined ? [] : differingKeys(valuesIn(stored), source.settings)
+/** An unchanged line keeps its bytes, except that a file in UTF-16 becomes UTF-8. */
+const encode = ({ files }: Contents, name: string, text: string): Write => {
+  const file = editableOf(files.get(name) ?? new Uint8Array(), name)
+  return [name, isLeft(file) || name.endsWith('.pem') ? new TextEncoder().encode(text) : file.right.encode(text)]
+}
+
+/** Says which files now differ from those on the hosts. It shows no secret. */
+export const describeChanges = (source: Source, contents: Contents, writes: readonly Write[]): readonly string[] => {
+  const isWritten = ({ member }: KnownServer): boolean =>
+    writes.some(([name]) => name === serverFileOf(member.id, 'zooCfg'))
   return [
-    ...(stored === undefined ? [`the settings of all servers are now in ${file}`] : []),
-    ...(keys.length === 0 ? [] : [`changed ${keys.join(', ')} in ${file}`]),
-    ...filedServersIn(source.ensemble).flatMap((server) => describeFolder(source, server, contents)),
+    ...filedServersIn(source.ensemble)
+      .filter(isWritten)
+      .flatMap((server) => describeZooCfg(source, server, contents)),
+    ...storesOf(source).flatMap(({ blocks, input, name }) => {
+      const present = valuesOfBlocks(blocksIn(contents, name))
+      const isEqual = present.size === 0 || differingKeys(present, valuesOfBlocks(blocks)).length === 0
+      return isEqual
+        ? []
+        : `changed ${path.join(contents.out, name)} to match ${input}. Install it wherever it is in use`
+    }),
   ]
 }
 
-const describeFolder = (source: Source, server: KnownServer, contents: Contents): readonly string[] => {
+const describeZooCfg = (source: Source, server: KnownServer, contents: Contents): readonly string[] => {
   const { host, id } = server.member
-  const [zooCfg, store] = [serverFileOf(id, 'zooCfg'), serverFileOf(id, 'authority')]
-  const [file, text = ''] = [path.join(contents.out, zooCfg), textIn(contents, zooCfg)]
+  const name = serverFileOf(id, 'zooCfg')
+  const [file, text = ''] = [path.join(contents.out, name), textIn(contents, name)]
   const own = membersIn(text)?.members.find((member) => member.id === id)
   if (own === undefined || (server.isAdopted && !hasSameAddresses(own, server.member)))
     return server.isAdopted ? [`wrote a folder for server ${id}, which may already run. Use it only on ${host}`] : []
-  const [before, after] = [valuesIn(text), valuesIn(zooCfgOf(source, server, text))]
-  const keys = differingKeys(before, after)
-  const changed = keys.filter((key) => !isRosterKey(key))
-  const hasEditedLines = stampIn(text)?.roster !== stampOf(text).roster
-  const replaced = keys.filter((key) => hasEditedLines && isRosterKey(key) && before.has(key))
-  const blocks = blocksIn(contents, store)
-  const isTrustEqual = blocks.length === 0 || blocks.toSorted().join() === source.trusted.toSorted().join()
+  const [before, after] = [valuesIn(text), valuesIn(zooCfgOf(source, server))]
+  const changed = differingKeys(before, after).filter((key) => !isRosterKey(key))
+  const replaced = editedKeysIn(text, before, after).filter((key) => isRosterKey(key) && before.has(key))
   return [
     ...(changed.length === 0 ? [] : [`changed ${changed.join(', ')} in ${file}. Make the same change on ${host}`]),
     ...replaced.map((key) => `replaced ${key}=${before.get(key)} in ${file}, because that line follows the ensemble`),
-    ...(isTrustEqual
-      ? []
-      : [`changed ${path.join(contents.out, store)} to match ${FILES.trustStore}. Install it on ${host}`]),
   ]
 }

@@ -10,8 +10,11 @@ export const FILES = {
   // These are not in `authority`, because the operator overwrites that folder to replace the CA, or keeps it offline.
   settings: 'source/settings.cfg',
   trustStore: 'source/trusted.pem',
+  /** An authority that the servers trust for clients must not be able to certify a server, so clients have their own list. */
+  clientTrustStore: 'source/trusted-by-clients.pem',
+  password: 'source/admin.password',
   roster: 'source/roster.json',
-  /** The highest server id that was issued, for release 0.1.0. */
+  /** Release 0.2.0 and earlier ones wrote the highest server id here. The migration deletes it. */
   lastId: 'last-server-id',
   /** Exists until the first `zab init` has written everything else. */
   unfinished: 'zab-init-unfinished',

@@ -4,12 +4,12 @@ import { isLeft, right } from 'fp-ts/lib/Either.js'
 import type { Settings } from '../../configuration/settings.js'
 import type { ServerId } from '../../core/configuration.js'
 import { reportedIdOf, sessionKeysOf } from '../../service/session-key.js'
-import { settingsOf } from './derive.js'
 import { FILES } from './layout.js'
 import { type Outcome, refuse } from './refusal.js'
 import { type Roster, serverIn, serversWith } from './roster.js'
 import { differingKeys, type Values } from './settings.js'
 import type { Source } from './source.js'
+import { settingsOf } from './zoo-cfg.js'
 
 /**
  * While a member has its own value for one of the ensemble's timeouts or secrets, the common one may be outdated.
@@ -33,15 +33,12 @@ export const checkNewServer = (
     if (key !== undefined)
       return refuse(
         'unsettled',
-        `server ${member.member.id} has its own ${key}. Give all servers the current value, in their folders or in ${file}`,
+        `server ${member.member.id} has its own ${key}. Give all servers the current value in ${file}`,
       )
   }
   const { clientTls, quorumTls, sessionSecrets } = own.right
   if (sessionKeyIds !== undefined && sessionKeyIds.join() !== sessionKeysOf(sessionSecrets).map(reportedIdOf).join())
-    return refuse(
-      'unsettled',
-      `sessionSecrets is not the leader's. Set the current value in all folders, or in ${file}`,
-    )
+    return refuse('unsettled', `sessionSecrets is not the leader's. Set the current value in ${file}`)
   const needsLists = [clientTls, quorumTls].some((tls) => tls?.usesRevocationLists === true)
   return needsLists && !source.trusted.some((block) => block.includes('X509 CRL-----'))
     ? refuse(

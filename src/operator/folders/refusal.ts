@@ -6,7 +6,8 @@ export interface FolderRefusal {
   /**
    * - `bad-request`: the command's arguments are invalid.
    * - `not-empty`: a new ensemble needs another directory.
-   * - `unusable`: a file is missing, damaged or has contradictory edits.
+   * - `unusable`: a file is missing or damaged.
+   * - `edited`: a derived file has an edit that the source lacks.
    * - `no-authority`: the command must issue a certificate, and cannot.
    * - `unsettled`: a new server could get settings that the running ones lack.
    * - `still-serves`: a restore must wait until all servers have stopped.
@@ -17,6 +18,7 @@ export interface FolderRefusal {
     | 'bad-request'
     | 'not-empty'
     | 'unusable'
+    | 'edited'
     | 'no-authority'
     | 'unsettled'
     | 'still-serves'

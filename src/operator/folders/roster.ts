@@ -43,8 +43,11 @@ export interface Roster {
   readonly ensembleId: string | undefined
   /** The version of the members, or zero unless they come from a leader. */
   readonly version: Zxid
-  /** Once true, every folder has `db.autocreate=false`, so that reinstalled servers cannot found another ensemble. */
-  readonly hasStarted: boolean
+  /**
+   * The servers whose folders allow a first start, until a command has seen the ensemble run. Every other folder has
+   * `db.autocreate=false`, so that reinstalled servers cannot found another ensemble.
+   */
+  readonly founders: readonly ServerId[]
 }
 
 /** A roster and the directory that holds it. */
@@ -118,7 +121,7 @@ export const emptyEnsemble = ({ isForSystemd, out }: Layout): ExistingEnsemble =
   groups: [],
   ensembleId: undefined,
   version: ZERO,
-  hasStarted: false,
+  founders: [],
 })
 
 /** Returns a member whose folder this directory issues. */
@@ -163,7 +166,7 @@ export const withLiveMembers = (ensemble: ExistingEnsemble, live: LiveMembers): 
     groups: groupsOf(configuration),
     ensembleId: live.ensembleId ?? ensemble.ensembleId,
     version: configuration.version,
-    hasStarted: true,
+    founders: [],
   }
 }
 

@@ -1,17 +1,21 @@
 /**
- * Computes each server's settings from settings.cfg, and the reverse. That file has the keys of zoo.cfg for all servers.
+ * Computes each server's settings from settings.cfg. That file has the keys of zoo.cfg for all servers.
  * `server.2.KEY` gives server 2 another value, and `server.2.omits` lists the keys that it lacks. Pure.
  */
 import path from 'node:path'
+import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { rights } from 'fp-ts/lib/ReadonlyArray.js'
 import { ensembleSettings } from '../../configuration/generated.js'
 import { PROMETHEUS } from '../../configuration/keys.js'
+import { parsePropertiesFile } from '../../configuration/properties-file.js'
 import { withLines, withoutLines, withValue } from '../../configuration/server-lines.js'
 import { isEnsembleKey } from '../../service/configuration/ensemble.js'
+import { errorLines } from '../../service/configuration/error.js'
 import { ANY_HOST, isLoopbackHost } from '../../service/configuration/host.js'
 import { type Entry, parseProperties, renderProperty } from '../../service/configuration/properties.js'
 import type { Secret } from '../../service/secret.js'
 import { hostPathsOf, SERVER_FILES } from './layout.js'
+import { type Outcome, refuse } from './refusal.js'
 import { type KnownServer, type Roster, specOf } from './roster.js'
 
 /** The values of a properties file by their keys, in the order of the file. */
@@ -27,8 +31,15 @@ export const SETTINGS_HEADER =
 /** Returns whether the roster decides about this key of zoo.cfg, instead of the operator. */
 export const isRosterKey = (key: string): boolean => isEnsembleKey(key) || ['ensembleId', 'db.autocreate'].includes(key)
 
-/** Returns whether settings.cfg may have this key. */
-export const isSettingKey = (key: string): boolean => !isRosterKey(key.replace(/^server\.\d+\.(?=.)/, ''))
+/** Parses settings.cfg, which must have no key of the roster. */
+export const readSettings = (text: string, file: string): Outcome<Values> => {
+  const lines = parsePropertiesFile(text, file)
+  if (isLeft(lines)) return refuse('unusable', errorLines(lines.left).join('\n'))
+  const wrong = lines.right.find(({ key }) => isRosterKey(key.replace(/^server\.\d+\.(?=.)/, '')))
+  return wrong === undefined
+    ? right(valuesIn(text))
+    : refuse('unusable', `${file}:${wrong.line}: ${wrong.key} follows the live members. Delete this line`)
+}
 
 /** Returns the values of a valid properties file. The last of equal keys counts. */
 export const valuesIn = (text: string): Values =>
@@ -50,7 +61,8 @@ export const withValues = (text: string, values: Values): string => {
 export const differingKeys = (one: Values, other: Values): readonly string[] =>
   [...new Set([...one.keys(), ...other.keys()])].filter((key) => one.get(key) !== other.get(key))
 
-const valuesOf = (entries: readonly Entry[]): Values =>
+/** Returns the entries that have a value. */
+export const valuesOf = (entries: readonly Entry[]): Values =>
   new Map(entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)] as const])))
 
 /** Returns the settings of a new ensemble, which requires TLS from clients and peers. */
@@ -73,7 +85,7 @@ export const initialSettings = (superDigest: Secret, sessionSecrets: Secret | un
   )
 
 /** Returns a server's id, paths and ports. */
-const ownValuesOf = (server: KnownServer, { isForSystemd }: Roster): Values => {
+export const ownValuesOf = (server: KnownServer, { isForSystemd }: Roster): Values => {
   const { admin, client, host, id, metrics } = specOf(server)
   const { configuration, dataDir } = hostPathsOf({ isForSystemd, out: server.home }, id)
   const [keyStore, trustStore] = [SERVER_FILES.own, SERVER_FILES.authority].map((name) =>
@@ -95,10 +107,14 @@ const ownValuesOf = (server: KnownServer, { isForSystemd }: Roster): Values => {
 
 const OMITS = 'omits'
 
-const prefixOf = ({ member }: KnownServer): string => `server.${member.id}.`
+/** Returns the beginning of the keys that apply only to this server. */
+export const prefixOf = ({ member }: KnownServer): string => `server.${member.id}.`
+
+const omittedBy = (settings: Values, server: KnownServer): readonly string[] =>
+  (settings.get(prefixOf(server) + OMITS) ?? '').split(',').flatMap((key) => key.trim() || [])
 
 /** Returns what a server gets unless settings.cfg has lines for it. */
-const inheritedValuesOf = (settings: Values, server: KnownServer, roster: Roster): Values =>
+export const inheritedValuesOf = (settings: Values, server: KnownServer, roster: Roster): Values =>
   new Map([...ownValuesOf(server, roster), ...[...settings].filter(([key]) => !isEnsembleKey(key))])
 
 /** Returns the values of a server's zoo.cfg, apart from those of the roster. */
@@ -107,40 +123,23 @@ export const serverValuesOf = (settings: Values, server: KnownServer, roster: Ro
   const own = [...settings].flatMap(([key, value]): Entry[] =>
     key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [],
   )
-  const omitted = [OMITS, ...(settings.get(prefix + OMITS) ?? '').split(',').map((key) => key.trim())]
+  const omitted = [OMITS, ...omittedBy(settings, server)]
   return valuesOf([...inheritedValuesOf(settings, server, roster), ...own].filter(([key]) => !omitted.includes(key)))
 }
 
-/** A server, and the values that its zoo.cfg must have. */
-export interface Wish {
-  readonly server: KnownServer
-  readonly values: Values
-}
-
-/**
- * Returns settings for which `serverValuesOf` fulfils each wish. A value that all wishing members share becomes the
- * common one, so that a new server gets it too, unless it is one of a server's own paths and ports.
- */
-export const withWishes = (settings: Values, wishes: readonly Wish[], roster: Roster): Values => {
-  const [first, ...others] = wishes.filter(({ server }) => server.standing === 'member')
-  const shared = first === undefined ? [] : sharedChangesOf(settings, first, others, roster)
-  const isReplaced = (key: string): boolean => wishes.some(({ server }) => key.startsWith(prefixOf(server)))
-  const common = valuesOf([...new Map<string, Entry[1]>([...settings, ...shared])].filter(([key]) => !isReplaced(key)))
-  return valuesOf([...common, ...wishes.flatMap((wish) => ownLinesOf(common, wish, roster))])
-}
-
-const sharedChangesOf = (settings: Values, first: Wish, others: readonly Wish[], roster: Roster): readonly Entry[] => {
-  const own = ownValuesOf(first.server, roster)
-  return differingKeys(first.values, inheritedValuesOf(settings, first.server, roster))
-    .filter((key) => !own.has(key) && others.every(({ values }) => values.get(key) === first.values.get(key)))
-    .map((key) => [key, first.values.get(key)])
-}
-
-const ownLinesOf = (common: Values, { server, values }: Wish, roster: Roster): readonly Entry[] => {
-  const keys = differingKeys(values, inheritedValuesOf(common, server, roster))
-  const omitted = keys.filter((key) => !values.has(key))
-  return [
-    ...keys.map((key): Entry => [prefixOf(server) + key, values.get(key)]),
-    [prefixOf(server) + OMITS, omitted.length === 0 ? undefined : omitted.join()],
+/** Returns the lines that give one server these values if they end settings.cfg. It must lack a key without a value. */
+export const linesFor = (
+  settings: Values,
+  server: KnownServer,
+  wanted: ReadonlyMap<string, string | undefined>,
+): Values => {
+  const before = omittedBy(settings, server)
+  const omitted = [
+    ...before.filter((key) => !wanted.has(key)),
+    ...wanted.keys().filter((key) => wanted.get(key) === undefined),
   ]
+  return valuesOf([
+    ...wanted.entries().map(([key, value]): Entry => [prefixOf(server) + key, value]),
+    [prefixOf(server) + OMITS, omitted.join() === before.join() ? undefined : omitted.join()],
+  ])
 }

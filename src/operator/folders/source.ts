@@ -1,12 +1,10 @@
 /** The content of the folder `source`, from which all else is derived, and the format of its roster.json. Pure. */
-import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import { type Either, isLeft, left, map, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, isRight, left, map, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { lineOf } from '../../configuration/server-lines.js'
 import type { Zxid } from '../../core/zxid.js'
 import { parseMemberLine } from '../../service/configuration/server-line.js'
-import { oneOf, optional, readJson, record, wholeNumber } from '../../wire/json.js'
+import { type Fields, oneOf, optional, readJson, record, wholeNumber } from '../../wire/json.js'
 import type { ExistingEnsemble, KnownServer, Roster } from './roster.js'
 import type { Values } from './settings.js'
 
@@ -16,31 +14,41 @@ export interface Source {
   readonly settings: Values
   /** The PEM blocks of trusted.pem: the authorities that the servers trust, and their revocation lists. */
   readonly trusted: readonly string[]
+  /** The PEM blocks of trusted-by-clients.pem. */
+  readonly trustedByClients: readonly string[]
   /** The names of the clients that `--application` has added. */
   readonly applications: readonly string[]
-  /** The content of the admin's password file. */
+  /** The content of admin.password. */
   readonly adminPassword: string | undefined
-  /**
-   * The checksums of what a folder may hold without being edited: the PEM blocks that all folders have received, and
-   * edited server lines that the roster already reflects. The latter matter only after an interrupted command.
-   */
+  /** The checksums of the derived files that the migration has read. They have no stamp, and no edit that is new. */
+  readonly migrated: readonly string[]
+  /** Set until the result of the migration is written. */
+  readonly isMigrating?: true
+}
+
+/** The part of the source that roster.json holds. */
+export type Recorded = Pick<Source, 'applications' | 'ensemble' | 'migrated'>
+
+/** The fields that only release 0.2.0 has written. */
+interface OldFields {
+  readonly format: 1
+  readonly hasStarted: boolean
+  readonly adminPassword: string | undefined
+  /** The checksums of the PEM blocks that all folders have received, and of edited lines that the roster reflects. */
   readonly seen: readonly string[]
 }
 
-/** Returns a short checksum, which detects edits. */
-export const checksumOf = (text: string): string => bytesToHex(sha256(utf8ToBytes(text))).slice(0, 16)
-
-/** The part of the source that roster.json holds. */
-export type Recorded = Omit<Source, 'settings' | 'trusted'>
+export type OldRecorded = Omit<Recorded, 'migrated'> & OldFields
 
 type StoredServer = Omit<KnownServer, 'member'> & { readonly line: string }
 
-interface Stored extends Omit<Roster, 'servers'>, Omit<Recorded, 'ensemble'> {
-  readonly format: typeof FORMAT
+interface Common extends Omit<Roster, 'founders' | 'servers'>, Pick<Source, 'applications'> {
   readonly servers: readonly StoredServer[]
 }
 
-const FORMAT = 1
+interface Stored extends Common, Pick<Roster, 'founders'>, Pick<Source, 'migrated'> {
+  readonly format: 2
+}
 
 /** An application's name becomes a file name and a certificate's subject, which has at most 64 characters. */
 export const APPLICATION_NAME = /^[a-z][a-z\d-]{0,63}$/
@@ -48,11 +56,9 @@ export const APPLICATION_NAME = /^[a-z][a-z\d-]{0,63}$/
 const natural = wholeNumber(0, Number.MAX_SAFE_INTEGER)
 const texts = t.readonlyArray(t.string)
 
-const storedCodec = record<Stored>('a roster', {
-  format: t.literal(FORMAT),
+const common: Fields<Common> = {
   isForSystemd: t.boolean,
   ensembleId: optional(t.string),
-  hasStarted: t.boolean,
   version: record<Zxid>('a version', { epoch: natural, counter: natural }),
   lastId: natural,
   servers: t.readonlyArray(
@@ -69,33 +75,52 @@ const storedCodec = record<Stored>('a roster', {
   ),
   groups: texts,
   applications: texts,
+}
+
+const storedCodec = record<Stored>('a roster', {
+  format: t.literal(2),
+  ...common,
+  founders: t.readonlyArray(natural),
+  migrated: texts,
+})
+
+const oldCodec = record<Common & OldFields>('a roster', {
+  format: t.literal(1),
+  ...common,
+  hasStarted: t.boolean,
   adminPassword: optional(t.string),
   seen: texts,
 })
 
 /** Formats roster.json. Equal content gives equal text. */
-export const renderRoster = ({ adminPassword, applications, ensemble, seen }: Recorded): string => {
-  const { ensembleId, groups, hasStarted, isForSystemd, lastId, version } = ensemble
+export const renderRoster = ({ applications, ensemble, migrated }: Recorded): string => {
+  const { ensembleId, founders, groups, isForSystemd, lastId, version } = ensemble
   const servers = ensemble.servers.map(({ admin, home, isAdopted, isProven, member, metrics, replaces, standing }) => {
     return { line: lineOf(member), standing, admin, metrics, home, isAdopted, isProven, replaces }
   })
-  const roster = { isForSystemd, ensembleId, hasStarted, version, lastId, servers, groups }
-  const stored: Stored = { format: FORMAT, ...roster, applications, adminPassword, seen }
+  const roster = { isForSystemd, ensembleId, founders, version, lastId, servers, groups }
+  const stored: Stored = { format: 2, ...roster, applications, migrated }
   return `${JSON.stringify(stored, undefined, 2)}\n`
 }
 
 /** Parses the roster.json of the directory `out`, or returns what is wrong with it. */
-export const readRoster = (text: string, out: string): Either<string, Recorded> => {
-  const read = readJson(storedCodec, text)
+export const readRoster = (
+  text: string,
+  out: string,
+): Either<string, (Recorded & Pick<Stored, 'format'>) | OldRecorded> => {
+  const isOld = isRight(readJson(t.type({ format: t.literal(1) }), text))
+  const read: Either<string, Stored | (Common & OldFields)> = isOld
+    ? readJson(oldCodec, text)
+    : readJson(storedCodec, text)
   if (isLeft(read)) return read
-  const { adminPassword, applications, ensembleId, groups, hasStarted, isForSystemd, lastId, seen, version } =
-    read.right
+  const { applications, ensembleId, groups, isForSystemd, lastId, version } = read.right
   const invalid = applications.find((name) => !APPLICATION_NAME.test(name))
   if (invalid !== undefined) return left(`${JSON.stringify(invalid)} is not the name of an application`)
   const servers = traverseArray(readServer)(read.right.servers)
   if (isLeft(servers)) return servers
-  const ensemble = { out, isForSystemd, ensembleId, hasStarted, version, lastId, servers: servers.right, groups }
-  return right({ ensemble, applications, adminPassword, seen })
+  const founders = read.right.format === 1 ? [] : read.right.founders
+  const ensemble = { out, isForSystemd, ensembleId, founders, version, lastId, servers: servers.right, groups }
+  return right({ ...read.right, ensemble })
 }
 
 const readServer = ({ line, ...rest }: StoredServer): Either<string, KnownServer> =>

@@ -17,7 +17,7 @@ import { authorityIn, checkAuthorityExpiry, requestsFor } from './issuing.js'
 import { CLIENTS, FILES, folderOf, hostPathsOf, SERVER_FILES, serverFileOf } from './layout.js'
 import { type Outcome, refuse } from './refusal.js'
 import { type ExistingEnsemble, filedServersIn } from './roster.js'
-import { checksumOf, renderRoster, type Source } from './source.js'
+import type { Source } from './source.js'
 
 /** The result of a command. */
 export interface Written {
@@ -34,12 +34,13 @@ export interface Written {
 export interface Plan {
   readonly source: Source
   /**
-   * - `found`: the folders allow a first start.
    * - `renew`: every certificate is replaced.
    * - `issue`: the command is pointless without a new certificate.
    * - `refresh`: the command also works while the operator keeps the authority elsewhere.
    */
-  readonly purpose: 'found' | 'renew' | 'issue' | 'refresh'
+  readonly purpose: 'renew' | 'issue' | 'refresh'
+  /** Whether the command has just learned or chosen the members. */
+  readonly knowsMembers?: boolean
   /** The ids that this command gives to new servers. */
   readonly newIds?: readonly ServerId[]
   /** The first of the result's notes. */
@@ -52,7 +53,7 @@ const LOCK_PATIENCE_MS = 30_000
 
 /** Runs `work` while no other command writes to the existing directory `out`. */
 export const whileLocked = async <A>(
-  host: FolderHost,
+  host: Pick<FolderHost, 'lock'>,
   out: string,
   work: () => Promise<Outcome<A>>,
 ): Promise<Outcome<A>> => {
@@ -64,7 +65,7 @@ export const whileLocked = async <A>(
   return refuse('busy', `another command is using ${out}. Wait until it has finished, and then repeat this command`)
 }
 
-const tryLock = (host: FolderHost, out: string): Promise<Lock | undefined> =>
+const tryLock = (host: Pick<FolderHost, 'lock'>, out: string): Promise<Lock | undefined> =>
   host.lock([out]).catch((error: unknown) => {
     if (error instanceof StorageFailure && error.error.kind === 'Locked') return undefined
     throw error
@@ -83,7 +84,7 @@ export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan
       const { certificate, key } = await certificates.issue(authority.right, request)
       issued.set(name, certificate + key)
     }
-  const writes = derive(source, contents, issued, purpose === 'found')
+  const writes = derive(source, contents, issued, plan.knowsMembers === true)
   if (isLeft(writes)) return writes
   for (const id of plan.newIds ?? [])
     if (!(await claim(files, out, id)))
@@ -99,9 +100,12 @@ export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan
   const warnings = isLeft(authority)
     ? [...requests.keys()].map((name) => `cannot issue ${path.join(out, name)}: ${authority.left.message}`)
     : [checkAuthorityExpiry(authority.right, inspector.nowMs) ?? []].flat()
+  const migration = source.isMigrating
+    ? `migrated ${out}, which earlier releases can no longer use. From now on, edit only ${path.dirname(path.join(out, FILES.settings))}`
+    : []
   return right({
     ensemble: source.ensemble,
-    notes: purpose === 'found' ? [] : [plan.note ?? [], describeChanges(source, contents), warnings].flat(),
+    notes: [plan.note ?? [], migration, describeChanges(source, contents, writes.right), warnings].flat(),
     issued: [...issued.keys()].map((name) => path.join(out, name)),
     expiresAtMs: facts.reduce((earliest, { expiresAtMs }) => Math.min(earliest, expiresAtMs), Infinity),
   })
@@ -119,7 +123,7 @@ const claim = async (files: Files, out: string, id: ServerId): Promise<boolean> 
 }
 
 const apply = async (files: Files, source: Source, contents: Contents, writes: readonly Write[]): Promise<void> => {
-  const { ensemble, trusted } = source
+  const { ensemble } = source
   const { out } = ensemble
   const ids = filedServersIn(ensemble).map(({ member }) => member.id)
   const directories = [path.dirname(FILES.roster), CLIENTS, ...ids.map((id) => folderOf('', id))]
@@ -131,9 +135,7 @@ const apply = async (files: Files, source: Source, contents: Contents, writes: r
   for (const name of ['.', ...directories]) await files.syncDirectory(path.join(out, name))
   for (const write of writes) await writeFile(files, out, write)
   for (const id of folderIdsIn(contents).filter((each) => !ids.includes(each))) await removeFolder(files, out, id)
-  const seen = trusted.map(checksumOf)
-  if (seen.join() !== source.seen.join())
-    await writeFile(files, out, [FILES.roster, new TextEncoder().encode(renderRoster({ ...source, seen }))])
+  if (contents.files.has(FILES.lastId)) await removeDurably(files, out, FILES.lastId)
 }
 
 /** Replaces a file in an existing directory, atomically and durably. Only the owner can read the new file. */

@@ -1,82 +1,37 @@
-/**
- * Derives a server's zoo.cfg from the source. Its last line is a *stamp*: a comment with checksums of what was derived.
- * So the next command can tell an edit, which it must keep, from an outdated file, which it must overwrite. Pure.
- */
+/** Derives a server's zoo.cfg from the source. Pure. */
+import path from 'node:path'
+import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { GENERATED_HEADER } from '../../configuration/generated.js'
 import { lineOf, removalOf, removedMembersIn, withLines, withoutLines } from '../../configuration/server-lines.js'
+import type { Settings } from '../../configuration/settings.js'
+import { parse } from '../../configuration/zoo-cfg.js'
 import type { Member } from '../../core/configuration.js'
+import { showError } from '../../service/configuration/error.js'
+import { FILES } from './layout.js'
+import { type Outcome, refuse } from './refusal.js'
 import { type KnownServer, overlaps, type Roster, serversWith } from './roster.js'
-import { isRosterKey, serverValuesOf, type Values, valuesIn, withValues } from './settings.js'
-import { checksumOf, type Source } from './source.js'
+import { serverValuesOf, valuesIn, withValues } from './settings.js'
+import type { Source } from './source.js'
+import { STAMP, stampOf } from './stamp.js'
 
-export const STAMP = '# Checksums, by which zab finds your edits:'
-
-/** The checksums of a zoo.cfg's two parts. */
-export interface Stamp {
-  readonly settings: string
-  /** Covers the keys of the roster, and the comments about removed servers. */
-  readonly roster: string
-}
-
-const checksumsIn = (text: string): readonly string[] => {
-  const line = text.split(/[\r\n]/).findLast((each) => each.startsWith(STAMP))
-  return line?.slice(STAMP.length).trim().split(' ') ?? []
-}
-
-/** Returns the stamp that the text carries, if any. */
-export const stampIn = (text: string): Stamp | undefined => {
-  const [settings, roster] = checksumsIn(text)
-  return settings === undefined || roster === undefined ? undefined : { settings, roster }
-}
-
-/** Returns whether a zoo.cfg was derived together with this trust store. The third checksum of its stamp records that. */
-export const wasDerivedWith = (blocks: readonly string[], text: string): boolean =>
-  checksumsIn(text)[2] === checksumOfBlocks(blocks)
-
-const checksumOfBlocks = (blocks: readonly string[]): string => checksumOf(blocks.toSorted().join(''))
-
-/** Returns the stamp that matches the text. */
-export const stampOf = (text: string): Stamp => {
-  const listed = [...valuesIn(text)].filter(([key]) => isRosterKey(key))
-  const removed = removedMembersIn(text).map((member) => [removalOf(member), ''] as const)
-  return { settings: checksumOfValues(settingsIn(text)), roster: checksumOfValues(new Map([...listed, ...removed])) }
-}
-
-/** Returns a checksum that does not depend on the order of the values. */
-export const checksumOfValues = (values: Values): string =>
-  checksumOf(
-    [...values]
-      .map((entry) => JSON.stringify(entry))
-      .toSorted()
-      .join(),
-  )
-
-/** Returns the values of a zoo.cfg that the operator may edit. */
-export const settingsIn = (text: string): Values => new Map([...valuesIn(text)].filter(([key]) => !isRosterKey(key)))
+/** The stamp of release 0.2.0. */
+export const OLD_STAMP = '# Checksums, by which zab finds your edits:'
 
 /**
  * Returns a server's zoo.cfg.
- * @param present the text in its folder, whose comments and order remain
- * @param isFounding true while `zab init` creates the ensemble
+ * @param layout the text in its folder. It contributes no value, but its comments, order and line ends remain.
  */
-export const zooCfgOf = (source: Source, server: KnownServer, present?: string, isFounding = false): string => {
-  const { ensemble, settings } = source
+export const zooCfgOf = ({ ensemble, settings }: Source, server: KnownServer, layout = ''): string => {
   const values = new Map(serverValuesOf(settings, server, ensemble))
   if (ensemble.ensembleId !== undefined) values.set('ensembleId', ensemble.ensembleId)
-  // Only a founder's original file allows a first start. One that is written again may replace a lost disk.
-  const isOriginal = isFounding || (present !== undefined && !ensemble.hasStarted)
-  const autocreate = isOriginal ? valuesIn(present ?? '').get('db.autocreate') : 'false'
-  if (autocreate !== undefined) values.set('db.autocreate', autocreate)
-  const isDerived = (comment: string): boolean => comment.startsWith(STAMP) || removedMembersIn(comment).length > 0
-  const body = withValues(
-    withoutLines(present ?? GENERATED_HEADER, ({ source: line }) => isDerived(line)),
-    values,
-  )
+  if (!ensemble.founders.includes(server.member.id)) values.set('db.autocreate', 'false')
+  const isDerived = (comment: string): boolean =>
+    [STAMP, OLD_STAMP].some((stamp) => comment.trim().startsWith(stamp)) || removedMembersIn(comment).length > 0
+  const kept = withoutLines(valuesIn(layout).size > 0 ? layout : GENERATED_HEADER, ({ source }) => isDerived(source))
   const removed = serversWith(ensemble, 'dropped', 'removed').filter((other) => other !== server)
   const lines = [...membersFor(server, ensemble).map(lineOf), ...ensemble.groups]
-  const text = withLines(body, [...lines, ...removed.map(({ member }) => removalOf(member))])
-  const stamp = stampOf(text)
-  return withLines(text, [`${STAMP} ${stamp.settings} ${stamp.roster} ${checksumOfBlocks(source.trusted)}`])
+  const text = withLines(withValues(kept, values), [...lines, ...removed.map(({ member }) => removalOf(member))])
+  return withLines(text, [stampOf(valuesIn(text))])
 }
 
 /** A server that is no member lists itself as an observer, as it does when it joins. */
@@ -85,4 +40,21 @@ const membersFor = (server: KnownServer, roster: Roster): readonly Member[] => {
   if (server.standing === 'member') return members.map(({ member }) => member)
   const staying = members.filter((other) => other.member.id !== server.replaces && !overlaps(server, other))
   return [...staying.map(({ member }) => member), { ...server.member, role: 'observer' }]
+}
+
+/** Returns what a server reads from its derived zoo.cfg, or the fault of settings.cfg. */
+export const settingsOf = (source: Source, server: KnownServer): Outcome<Settings> => {
+  const [file, { id }] = [path.join(source.ensemble.out, FILES.settings), server.member]
+  const parsed = parse(zooCfgOf(source, server), file)
+  if (isLeft(parsed)) return refuse('unusable', parsed.left.map((error) => showError({ ...error, line: 0 })).join('\n'))
+  const { secureClientAddress, serverId = id, superDigest } = parsed.right.settings
+  if (secureClientAddress === undefined || superDigest === undefined)
+    return refuse(
+      'unusable',
+      `${file} gives server ${id} no superDigest or secureClientPort. Restore it from your copy`,
+    )
+  const harm = 'and two hosts with one id can lose writes'
+  return serverId === id
+    ? right(parsed.right.settings)
+    : refuse('unusable', `server ${id} would get serverId=${serverId}, ${harm}. Delete that line from ${file}`)
 }

@@ -42,7 +42,7 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
     case 'no-leader':
       return `found no leader that can change the members. Run ${zab} status, resolve its findings, ${THEN_REPEAT}`
     case 'not-reconfigurable':
-      return `the ensemble does not use reconfiguration with majority quorums. If it is older than release 0.1.0, run ${zab} init --upgrade. Otherwise, follow docs/hand-written.md`
+      return `the ensemble does not use reconfiguration with majority quorums. If its zoo.cfg has reconfigEnabled=false, change that as in docs/operate.md#change-a-setting. Otherwise, follow docs/hand-written.md`
     case 'sole-voter':
       return (
         'a sole voter cannot promote another server. To grow, stop it, and restore its backup on three hosts, as in ' +

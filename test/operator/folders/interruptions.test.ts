@@ -19,25 +19,31 @@ import { sampled } from '../../support/campaign.js'
 import { value } from '../../support/decoded.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { timed } from '../scripted-ensemble.js'
-import { created, OUT, pem, Workstation } from './workstation.js'
+import { created, OUT, pem, recordedBy, Workstation } from './workstation.js'
 
 const LAYOUT = { out: OUT, isForSystemd: true }
 const SPECS = value(parseServerSpecs('h1,h2,h3'))
 
-/** Returns a directory with edits that no command has seen yet. */
+/** Returns a directory with edits of the source that no command has seen yet. */
 const edited = async (): Promise<Workstation> => {
   const mine = await created()
-  mine.append('server.2/zoo.cfg', 'snapCount=7\n')
-  mine.append('server.3/authority.pem', pem('X509 CRL', 'stolen'))
+  mine.append('source/settings.cfg', 'server.2.snapCount=7\n')
+  mine.append('source/trusted.pem', pem('X509 CRL', 'stolen'))
   return mine
 }
 
-/** Returns such a directory as release 0.1.0 would have left it. */
-const unmigrated = async (): Promise<Workstation> => {
-  const mine = await edited()
-  await mine.dropSource()
+/** Returns a directory of an earlier build, with edits that only its migration reads. */
+const unmigrated = (commit: string) => async (): Promise<Workstation> => {
+  const mine = await recordedBy(commit)
+  for (const id of [1, 2, 3]) mine.append(`server.${id}/zoo.cfg`, `maxClientCnxns=9\nsnapCount=${id}00\n`)
+  mine.append('server.3/authority.pem', pem('X509 CRL', 'stolen'))
+  mine.append('clients/authority.pem', pem('CERTIFICATE', 'other'))
+  mine.write('clients/admin.password', 'changed\n')
+  mine.write('last-server-id', '7\n')
   return mine
 }
+
+const refresh = (mine: Workstation) => refreshFolders(mine.host, OUT, mine.live([1, 2, 4]))
 
 const empty = async (): Promise<Workstation> => new Workstation()
 
@@ -47,7 +53,10 @@ const filesOf = ({ disk }: Workstation) =>
 /** Omits what is random, and the serial numbers and times of certificates. */
 const shapeOf = (mine: Workstation) =>
   new Map(
-    [...filesOf(mine)].map(([path, text]) => [path, text.replaceAll(/[\w+/-]{16,}=?|,\d{13},\d+$|^\d+(?=\n-)/gm, '*')]),
+    [...filesOf(mine)].map(([path, text]) => [
+      path,
+      text.replaceAll(/[\w+/-]{16,}=?|(?<=written:).*|,\d{13},\d+$|^\d+(?=\n-)/gm, '*'),
+    ]),
   )
 
 const RECOVERIES: readonly ((disk: SimulatedDisk, seed: number) => SimulatedDisk)[] = [
@@ -65,8 +74,10 @@ it.each<readonly [string, () => Promise<Workstation>, Command]>([
     empty,
     ({ host }) => createPlaintextEnsemble(host, LAYOUT, SPECS, ({ id }) => `serverId=${id}\n`),
   ],
-  ['a refresh', edited, (mine) => refreshFolders(mine.host, OUT, mine.live([1, 2, 4]))],
-  ['a migration', unmigrated, (mine) => refreshFolders(mine.host, OUT, mine.live([1, 2, 4]))],
+  ['a refresh', edited, refresh],
+  ['the migration from before 0.1.0', unmigrated('40052a0f'), refresh],
+  ['the migration from 0.1.0', unmigrated('a9353fb0'), refresh],
+  ['the migration from 0.2.0', unmigrated('31dd8e13'), refresh],
   ['a renewal', edited, ({ host }) => renewCertificates(host, OUT)],
   ['a restore on fewer hosts', edited, (mine) => mine.prepareRestore('h1,h2')],
   ['a new application', edited, ({ host }) => issueApplication(host, OUT, 'billing')],

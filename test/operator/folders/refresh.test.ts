@@ -101,7 +101,6 @@ it('gives clients the address of a server only once it has served', async () => 
 it('never issues an id that was removed, or that only the servers know', async () => {
   const mine = await created()
   await mine.refresh([1, 2])
-  await mine.disk.remove(`${OUT}/last-server-id`)
   expect(value(await mine.issue('a', mine.live([1, 2]))).member.id).toBe(4)
   expect(value(await mine.issue('b', { ...mine.live([1, 2]), lastId: 8 })).member.id).toBe(9)
 })

@@ -1,5 +1,6 @@
 /** A directory of `zab init` on a simulated disk, with certificates that need no cryptography. */
-import { dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
 import { expect } from 'vitest'
 import { makeDisk, type SimulatedDisk } from '../../../simulation/host/system/disk.js'
 import { systemError } from '../../../simulation/host/system/tcp-socket.js'
@@ -12,10 +13,11 @@ import { createEnsemble } from '../../../src/operator/folders/create.js'
 import type { FolderHost } from '../../../src/operator/folders/host.js'
 import type { LiveMembers } from '../../../src/operator/folders/roster.js'
 import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
-import { STAMP } from '../../../src/operator/folders/zoo-cfg.js'
+import { STAMP } from '../../../src/operator/folders/stamp.js'
 import { secret } from '../../../src/service/secret.js'
 import { reportedIdOf, sessionKeysOf } from '../../../src/service/session-key.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
+import { filesBelow, recorded } from '../../formats/recordings.js'
 import { value } from '../../support/decoded.js'
 
 export const OUT = '/home/ensemble'
@@ -121,16 +123,12 @@ export class Workstation {
     for (const name of directories) await this.disk.removeDirectory(join(OUT, name))
   }
 
-  /** Makes the folders look like those that release 0.1.0 writes. */
-  dropStamps(): void {
-    for (const name of this.folderIds().map((id) => `server.${id}/zoo.cfg`))
-      this.write(name, this.read(name).replace(new RegExp(`${STAMP}.*\n`), ''))
-  }
-
   /** Makes the whole directory look like one of release 0.1.0. */
   async dropSource(): Promise<void> {
     await this.remove('source')
-    this.dropStamps()
+    for (const name of this.disk.paths().map((path) => relative(OUT, path)))
+      this.write(name, this.read(name).replace(new RegExp(`${STAMP}.*\n`), ''))
+    this.write('last-server-id', `${this.folderIds().at(-1)}\n`)
   }
 
   /** Returns the ids of the folders that have a file. */
@@ -158,5 +156,16 @@ export class Workstation {
 export const created = async (): Promise<Workstation> => {
   const workstation = new Workstation()
   value(await workstation.create())
+  return workstation
+}
+
+/** Returns a workstation with the directory that an earlier build wrote. It cannot use that directory's authority. */
+export const recordedBy = async (commit: string): Promise<Workstation> => {
+  const workstation = new Workstation()
+  for (const name of filesBelow(recorded(commit, 'init'))) {
+    await workstation.disk.makeDirectory(dirname(join(OUT, name)))
+    workstation.write(name, readFileSync(recorded(commit, 'init', name)))
+  }
+  workstation.disk.writeBack()
   return workstation
 }

@@ -8,7 +8,7 @@ const old = { ...member, id: 2, host: 'h2' }
 const problem = 'PROBLEM'
 
 it.each<[Refusal, isTransient: boolean, readonly Value[]]>([
-  [{ code: 'not-reconfigurable' }, true, ['zab init --upgrade']],
+  [{ code: 'not-reconfigurable' }, true, ['reconfigEnabled']],
   [{ code: 'sole-voter' }, false, ['#restore']],
   [{ code: 'withdrawn' }, false, ['erase']],
   [{ code: 'not-successor', member, old }, false, [4, 'h2', 'zab member remove 2']],

@@ -10,9 +10,9 @@ import { editingRequests } from '../../../simulation/host/clients/requests.js'
 import { hostNameOf, memberAt, PORTS } from '../../../simulation/host/ensemble/installation.js'
 import type { Procedures } from '../../../simulation/host/operator/procedures.js'
 import { runHostSchedule } from '../../../simulation/host/run.js'
-import type { HostCommand, HostSchedule, MemberCommand } from '../../../simulation/host/schedule/schedule.js'
-import { MOMENTS } from '../../../simulation/host/schedule/schedule.js'
-import { issueServer, refreshFolders, upgradeDirectory } from '../../../src/operator/folders/commands.js'
+import type { Edit, HostCommand, HostSchedule, MemberCommand } from '../../../simulation/host/schedule/schedule.js'
+import { EDITS, MOMENTS } from '../../../simulation/host/schedule/schedule.js'
+import { issueApplication, issueServer, refreshFolders } from '../../../src/operator/folders/commands.js'
 import { changeMembers, type MemberHost } from '../../../src/operator/members/change-members.js'
 import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
 import { type Addition, type Change, newcomerOf, removedBy } from '../../../src/operator/members/next-step.js'
@@ -51,6 +51,18 @@ describe('the operator of zab member', () => {
       ...[stop(1, 3, 4, 5, 6), { kind: 'replaceData', server: 5, isReinstalled: true } as const],
     ]
     expect(await outcomeOf(commands)).toEqual(['held'])
+  })
+
+  it('makes every kind of edit, and keeps or discards those that stop a command', async () => {
+    const kept = EDITS.map((kind) => ({ kind, server: 2 }))
+    const discarded = EDITS.map((kind) => ({ kind, server: 1, isDiscarded: true }) as const).slice(0, -1)
+    const { reached, violation } = await run([
+      member('refresh', { edits: kept }),
+      settle,
+      member('renew', { edits: discarded }),
+    ])
+    expect(violation).toBeUndefined()
+    expect(reached).toContain('an edit of a folder stops a command')
   })
 
   it('finishes a replacement that is interrupted at every moment', async () => {
@@ -202,7 +214,27 @@ const keeps = (name: string) =>
     },
   }))
 
-const onlyRefreshes: Partial<Procedures> = { renewCertificates: upgradeDirectory }
+const onlyRefreshes: Partial<Procedures> = { renewCertificates: (host, out) => issueApplication(host, out, 'other') }
+
+/** Reads each file with this name without its line for the key that operators add. */
+const overlooks = (name: string) =>
+  using(({ files }) => ({
+    files: {
+      ...files,
+      readFile: async (path) => {
+        const bytes = await files.readFile(path)
+        return path.endsWith(name)
+          ? Buffer.from(
+              Buffer.from(bytes)
+                .toString()
+                .replace(/^ssl\.handshake.*/m, ''),
+            )
+          : bytes
+      },
+    },
+  }))
+
+const editing = (kind: Edit['kind']) => [member('refresh', { edits: [{ kind, server: 2 }] })]
 
 describe('the checks of zab init and zab member', () => {
   const repeated = [member('add', { interruptions: [{ after: 'Done' }] })]
@@ -257,6 +289,9 @@ describe('the checks of zab init and zab member', () => {
     ],
     ['ZAB-FOLDERS', 'writes no certificate', keeps('server.4/server.pem'), [member('addObserver')]],
     ['ZAB-FOLDERS', 'gives clients a mistyped host', trustsNewcomer, [member('addObserver', { slip: 'typo' })]],
+    ['ZAB-FOLDERS', 'overwrites an edit of a folder', overlooks('zoo.cfg'), editing('folderSetting')],
+    ['ZAB-FOLDERS', 'loses an edit of the source', overlooks('settings.cfg'), editing('commonSetting')],
+    ['ZAB-FOLDERS', 'leaves a folder with the old authorities', keeps('2/authority.pem'), editing('authority')],
     ['ZAB-FOLDERS', 'renews no certificate', onlyRefreshes, [member('renew')]],
   ])('report %s only if the command %s', async (clause, _, procedures, commands, setup) => {
     const verdictOf = async (used?: Partial<Procedures>) => (await run(commands, setup, used)).violation

@@ -12,7 +12,6 @@ import {
   type Layout,
   locationOf,
   type ServerPlace,
-  SYSTEMD_PATHS,
 } from '../../../src/operator/folders/layout.js'
 import { placeOf, serversWith, specOf } from '../../../src/operator/folders/roster.js'
 import type { Written } from '../../../src/operator/folders/write.js'
@@ -157,36 +156,4 @@ export const reportApplication = (out: string, name: string): InitReport => {
     `An ACL names this application as ${identity}.`,
   ].join('\n')
   return { text, facts: { files, identity } }
-}
-
-/**
- * Returns the rolling restart that brings the hosts up to date. It edits each host's own zoo.cfg, because the folder
- * may lack a change that was made there.
- */
-export const reportUpgraded = ({ ensemble }: Written): InitReport => {
-  const servers = serversWith(ensemble, 'member').map((server) => describeServer(placeOf(server, ensemble), ensemble))
-  const clientFile = path.join(ensemble.out, FILES.adminClient)
-  const commands = [
-    'systemctl stop zab',
-    INSTALL_PACKAGE,
-    `sed -i 's/^reconfigEnabled=false/reconfigEnabled=true/' ${SYSTEMD_PATHS.configuration}/zoo.cfg`,
-    INSTALL_UNITS,
-    'systemctl daemon-reload',
-    'systemctl start zab',
-  ]
-  const text = [
-    `${ensemble.out} is up to date. From now on, name this client file:`,
-    indent(`export ZAB_CLIENT=${shellQuote(clientFile)}`),
-    '',
-    `Now restart ${servers.map(({ host, id }) => `server ${id} (${host})`).join(', ')}.`,
-    `Take one at a time and the leader last. Before each, wait until ${zabCommand('status')} shows every server as ready.`,
-    ...(ensemble.isForSystemd
-      ? ["Copy this release's package to the host, and run as root:", ...commands.map(indent)]
-      : ['Stop the server, set reconfigEnabled=true in its zoo.cfg, and start it with this release.']),
-    '',
-    'Change no member until all have restarted. Then make one write, and let the folders follow the leader:',
-    indent(zabCommand('cli', 'ls', '/')),
-    indent(zabCommand('member', 'refresh')),
-  ].join('\n')
-  return { text, facts: { servers, clientFile } }
 }

@@ -1,6 +1,6 @@
 /** Tests the files that `zab init` generates. */
 import { X509Certificate } from 'node:crypto'
-import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isRight, left, mapLeft } from 'fp-ts/lib/Either.js'
 import { beforeAll, describe, expect, it } from 'vitest'
@@ -35,6 +35,8 @@ const run = async (options: Partial<InitOptions> = {}) =>
 const runFor = (folder: string, voters: readonly number[], options: Partial<InitOptions> = {}) =>
   run({ out: folder, hosts: voters.map((last) => `127.0.9.${last}`).join(), ...options })
 const RESTORE = { forRestore: true }
+
+const setFor = (folder: string, lines: string): void => appendFileSync(join(folder, 'source/settings.cfg'), lines)
 
 const certificate = (file: string): X509Certificate => new X509Certificate(readFileSync(join(out, file)))
 
@@ -97,7 +99,7 @@ describe('zab init', () => {
       await run({ out: plain, hosts: '127.0.0.1', insecureLoopback: true })
       expect(new Set([1, 2, 3].map((id) => lineIn(grown, id))).size).toBe(1)
       expect(new Set([out, grown, plain].map((folder) => lineIn(folder, 1))).size).toBe(3)
-      writeFileSync(join(grown, 'server.2/zoo.cfg'), 'sessionSecrets=public\n', { flag: 'a' })
+      setFor(grown, 'server.2.sessionSecrets=public\n')
       expect(await runFor(grown, [1, 2, 4], RESTORE)).toEqual(left(expect.stringContaining('sessionSecrets')))
     },
   )
@@ -106,21 +108,20 @@ describe('zab init', () => {
     const slow = join(directory, 'slow')
     const timing =
       'tickTime=1000\ninitLimit=60\nsyncLimit=5\nleaderSyncLimit=0\nminSessionTimeout=18000\nmaxSessionTimeout=50000\n'
-    const retime = (id: number) => writeFileSync(join(slow, `server.${id}/zoo.cfg`), timing, { flag: 'a' })
     const add = () => runFor(slow, [1, 2, 3], RESTORE)
     await runFor(slow, [1, 2])
-    retime(1)
+    setFor(slow, 'server.1.tickTime=1000\n')
     expect(await add()).toEqual(left(expect.stringContaining('tickTime')))
-    retime(2)
+    setFor(slow, timing)
     await add()
     expect(readFileSync(join(slow, 'server.3/zoo.cfg'), 'utf8')).toContain(timing)
   })
 
-  it('gives an added server each setting on which all folders agree, but its own paths and ports', async () => {
+  it('gives an added server each common setting, but its own paths and ports', async () => {
     const tuned = join(directory, 'tuned')
     const fileOf = (id: number): string => join(tuned, `server.${id}/zoo.cfg`)
     await runFor(tuned, [1, 2])
-    for (const id of [1, 2]) writeFileSync(fileOf(id), `snapCount=500\nmaxClientCnxns=${id}\n`, { flag: 'a' })
+    setFor(tuned, 'snapCount=500\nserver.1.maxClientCnxns=1\n')
     await runFor(tuned, [1, 2, 2], RESTORE)
     const keys = ['snapCount', 'maxClientCnxns', 'secureClientPort', 'admin.serverPort']
     expect(keys.map((key) => valueIn(readFileSync(fileOf(3), 'utf8'), key))).toEqual(['500', undefined, '2282', '8081'])
@@ -129,16 +130,15 @@ describe('zab init', () => {
   it('gives an added server the revocation lists, and refuses while there are none', async () => {
     const revoking = join(directory, 'revoking')
     const crl = ['old', 'new'].map((name) => new Authority(directory, name).revoke()).toSorted()
-    const append = (file: string, text: string) => writeFileSync(join(revoking, file), text, { flag: 'a' })
     const add = () => runFor(revoking, [1, 2, 3], RESTORE)
     await runFor(revoking, [1, 2])
     for (const key of ['ssl.crl', 'ssl.quorum.crl']) {
-      append('server.1/zoo.cfg', `${key}=true\n`)
+      setFor(revoking, `server.1.${key}=true\n`)
       expect(await add()).toEqual(left(expect.stringContaining(key)))
-      append('server.2/zoo.cfg', `${key}=true\n`)
+      setFor(revoking, `${key}=true\n`)
     }
     expect(await add()).toEqual(left(expect.stringContaining('source/trusted.pem')))
-    append('server.2/authority.pem', crl.join(''))
+    appendFileSync(join(revoking, 'source/trusted.pem'), crl.join(''))
     await add()
     const tls = { keys: { credentials: { crl } } }
     expect(await readStartConfiguration(nodeHost, join(revoking, 'server.3/zoo.cfg'))).toMatchObject({

@@ -25,8 +25,9 @@ import { readKnownDifferences } from '../../../../tools/cli/conform/api.js'
 import { planOf } from '../../../../tools/cli/conform/peer.js'
 import { packToken, unpackToken } from '../../../../tools/cli/fuzz/token.js'
 import { writeImageFiles } from '../../../../tools/cli/image-files.js'
-import { readEnsemble } from '../../../../src/operator/folders/read.js'
+import { readEnsemble } from '../../../../src/operator/folders/commands.js'
 import { folderHost } from '../../../../tools/cli/init/host.js'
+import { copyOf } from '../../../formats/recordings.js'
 import { startTestServer } from '../../../shell/support.js'
 import { value } from '../../../support/decoded.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
@@ -105,6 +106,19 @@ const pemFile = (name: string) => async (_: string, out: string) => {
       : zab(addCli, 'cli', ...flags, address, 'ls', '/')
   const causes = { utf16WithoutMark: [name], empty: [name] }
   return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: await read(), causes }
+}
+
+/** A file of the source, from which a command writes `derived` again. */
+const sourceFile = (name: string, derived: string) => async (_: string, out: string) => {
+  await init(out)
+  const [file, result] = [join(out, name), readFileSync(join(out, derived), 'utf8')]
+  const read = async () => {
+    rmSync(join(out, derived), { force: true })
+    await zab(addInit, 'init', '--application', 'billing', '--out-dir', out)
+    return readFileSync(join(out, derived), 'utf8')
+  }
+  const causes = { utf16WithoutMark: [name], empty: [name] }
+  return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result, causes }
 }
 
 /** A file with the password of the SASL user bob. */
@@ -193,11 +207,20 @@ const KINDS: Readonly<
     await init(out)
     const file = join(out, 'server.1/zoo.cfg')
     const read = async () => (await ensembleIn(out)).servers[0]?.member.host
-    const causes = { ...ZOO_CFG, ...EDITED }
+    const causes = { utf16WithoutMark: [file] }
     return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result: '127.0.0.1', causes }
   },
-  'last server id of init': async (_, out) => {
+  'settings of init': sourceFile('source/settings.cfg', 'server.1/zoo.cfg'),
+  "source of the servers' trust store": sourceFile('source/trusted.pem', 'server.1/authority.pem'),
+  "source of the clients' trust store": sourceFile('source/trusted-by-clients.pem', 'clients/authority.pem'),
+  "source of the admin's password": async (_, out) => {
     await init(out)
+    const [file, read] = [join(out, 'source/admin.password'), async () => (await ensembleIn(out)).lastId]
+    const causes = { utf16WithoutMark: [file], empty: [file], indented: [file] }
+    return { file, text: readFileSync(file, 'utf8'), read, result: 1, causes }
+  },
+  'last server id of release 0.2.0': async () => {
+    const out = copyOf('31dd8e13', 'init')
     const read = async () => (await ensembleIn(out)).lastId
     return {
       file: join(out, 'last-server-id'),

@@ -1,6 +1,6 @@
 /**
- * Finds the zoo.cfg files that differ from what a command has derived, and takes their server lines into the roster. The
- * operator, a server that runs from its folder, or release 0.1.0 may have written them. Pure.
+ * The part of the migration that takes edited server lines into the roster. The operator, a server that runs from its
+ * folder, or release 0.1.0 may have written them. Pure.
  */
 import path from 'node:path'
 import { isLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
@@ -103,7 +103,7 @@ export const withLinesOf = (
     groups: groupsOf(witness.settings.ensemble),
     ensembleId,
     version: ensembleId === ensemble.ensembleId ? ensemble.version : ZERO,
-    hasStarted: ensemble.hasStarted || valueIn(witness.text, 'db.autocreate') === 'false',
+    founders: valueIn(witness.text, 'db.autocreate') === 'false' ? [] : ensemble.founders,
   }
 }
 

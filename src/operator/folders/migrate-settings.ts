@@ -1,0 +1,119 @@
+/** The part of the migration that takes the edited settings of the folders into settings.cfg. Pure. */
+import path from 'node:path'
+import { isLeft, right } from 'fp-ts/lib/Either.js'
+import type { Entry } from '../../service/configuration/properties.js'
+import { type Contents, textIn } from './contents.js'
+import { FILES, serverFileOf } from './layout.js'
+import type { Folder } from './migrate-members.js'
+import { type Outcome, refuse } from './refusal.js'
+import { type ExistingEnsemble, filedServersIn, type KnownServer, type Roster, serversWith } from './roster.js'
+import {
+  differingKeys,
+  inheritedValuesOf,
+  initialSettings,
+  isRosterKey,
+  linesFor,
+  ownValuesOf,
+  prefixOf,
+  readSettings,
+  serverValuesOf,
+  type Values,
+  valuesIn,
+  valuesOf,
+} from './settings.js'
+import { checksumOf } from './stamp.js'
+import { OLD_STAMP } from './zoo-cfg.js'
+
+/** Returns the checksums that release 0.2.0 has written for a zoo.cfg's settings, its other lines and its trust store. */
+export const oldStampIn = (text: string) => {
+  const line = text.split(/[\r\n]/).findLast((each) => each.startsWith(OLD_STAMP))
+  const [settings, roster, trust] = line?.slice(OLD_STAMP.length).trim().split(' ') ?? []
+  return { settings: roster && settings, roster, trust }
+}
+
+/** Returns a checksum as in that stamp. It does not depend on the order of the values. */
+export const checksumOfValues = (values: Values): string =>
+  checksumOf(
+    [...values]
+      .map((entry) => JSON.stringify(entry))
+      .toSorted()
+      .join(),
+  )
+
+const settingsIn = (text: string): Values => new Map([...valuesIn(text)].filter(([key]) => !isRosterKey(key)))
+
+/** Returns the values of settings.cfg, changed so that they give each edited folder the settings that it has. */
+export const editedSettings = (
+  ensemble: ExistingEnsemble,
+  folders: readonly Folder[],
+  contents: Contents,
+): Outcome<Values> => {
+  const file = path.join(contents.out, FILES.settings)
+  const text = textIn(contents, FILES.settings)
+  const filed = filedServersIn(ensemble).flatMap((server) =>
+    folders.flatMap((folder) =>
+      folder.own.id === server.member.id ? { server, folder, values: settingsIn(folder.text) } : [],
+    ),
+  )
+  if (text === undefined) {
+    const first = filed.find(({ server }) => server.standing === 'member') ?? filed[0]
+    const { sessionSecrets, superDigest } = first?.folder.settings ?? {}
+    return superDigest === undefined
+      ? refuse('unusable', `${file} is missing. Restore it from your copy`)
+      : right(withWishes(initialSettings(superDigest, sessionSecrets), filed, ensemble))
+  }
+  const read = readSettings(text, file)
+  if (isLeft(read)) return read
+  const derived = (server: Wish['server']): Values => serverValuesOf(read.right, server, ensemble)
+  const edited = filed.filter(
+    ({ folder, server, values }) =>
+      oldStampIn(folder.text).settings !== checksumOfValues(values) &&
+      differingKeys(values, derived(server)).length > 0,
+  )
+  const clash = edited.find(
+    ({ folder, server }) => ![undefined, checksumOfValues(derived(server))].includes(oldStampIn(folder.text).settings),
+  )
+  if (clash !== undefined) return refuseClash(contents, clash, derived(clash.server))
+  const members = serversWith(ensemble, 'member').filter((server) => edited.every((wish) => wish.server !== server))
+  const unedited = members.map((server) => ({ server, values: derived(server) }))
+  return right(edited.length === 0 ? read.right : withWishes(read.right, [...edited, ...unedited], ensemble))
+}
+
+/** With edits on both sides, a difference does not show which value is the new one. */
+const refuseClash = ({ out }: Contents, { server, values }: Wish, derived: Values): Outcome<never> =>
+  refuse(
+    'unusable',
+    `${path.join(out, serverFileOf(server.member.id, 'zooCfg'))} and ${path.join(out, FILES.settings)} have both changed, and ` +
+      `differ in ${differingKeys(values, derived).join(', ')}. Make them agree. To keep all values of the first file, ` +
+      `delete its line that begins with "${OLD_STAMP}"`,
+  )
+
+/** A server, and the values that its zoo.cfg must have. */
+interface Wish {
+  readonly server: KnownServer
+  readonly values: Values
+}
+
+/**
+ * Returns settings for which `serverValuesOf` fulfils each wish. A value that all wishing members share becomes the
+ * common one, so that a new server gets it too, unless it is one of a server's own paths and ports.
+ */
+const withWishes = (settings: Values, wishes: readonly Wish[], roster: Roster): Values => {
+  const [first, ...others] = wishes.filter(({ server }) => server.standing === 'member')
+  const shared = first === undefined ? [] : sharedChangesOf(settings, first, others, roster)
+  const isReplaced = (key: string): boolean => wishes.some(({ server }) => key.startsWith(prefixOf(server)))
+  const common = valuesOf([...new Map<string, Entry[1]>([...settings, ...shared])].filter(([key]) => !isReplaced(key)))
+  return valuesOf([...common, ...wishes.flatMap((wish) => ownLinesOf(common, wish, roster))])
+}
+
+const sharedChangesOf = (settings: Values, first: Wish, others: readonly Wish[], roster: Roster): readonly Entry[] => {
+  const own = ownValuesOf(first.server, roster)
+  return differingKeys(first.values, inheritedValuesOf(settings, first.server, roster))
+    .filter((key) => !own.has(key) && others.every(({ values }) => values.get(key) === first.values.get(key)))
+    .map((key) => [key, first.values.get(key)])
+}
+
+const ownLinesOf = (common: Values, { server, values }: Wish, roster: Roster): readonly Entry[] => {
+  const keys = differingKeys(values, inheritedValuesOf(common, server, roster))
+  return [...linesFor(common, server, new Map(keys.map((key) => [key, values.get(key)])))]
+}
