@@ -4,7 +4,6 @@ import { type Either, isRight, left, right } from 'fp-ts/lib/Either.js'
 import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, nameOf, seriesIdOf } from '../../admin/daily-backups.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Files, Host } from '../../host/host.js'
-import { sleep } from '../../host/runtime/wait.js'
 import { StorageFailure } from '../../storage/error.js'
 import { type BackupHost, directorySource, type OnPart, removeParts, withVerifiedPart } from './back-up.js'
 import { type Backup, readBackup } from './backup-file.js'
@@ -20,8 +19,6 @@ export interface DailyTask extends Omit<DirectorySource, 'allowsIncomplete'> {
   readonly count: number
   /** The directory of the backups. The default lies beside dataDir. */
   readonly directory?: string | undefined
-  /** The time to wait for a running server to become ready. */
-  readonly waitMs?: number | undefined
   readonly onPart?: OnPart
 }
 
@@ -47,7 +44,6 @@ export const backUpDaily = async (
   try {
     // The directory tells the server that backups are expected, so it must exist even if none ever succeeds.
     await makeBackupDirectory(host.files, directory, dataDirOf(task))
-    await waitWhileUnready(task)
     await expectReady(task)
     const lock = await host.lock([directory])
     const guarded = { ...host, files: withReserve(host.files, directory) }
@@ -68,13 +64,6 @@ const makeBackupDirectory = async (files: Files, directory: string, dataDir: str
   const isNew = (await files.typeOf(directory)) === undefined
   await files.makeDirectory(directory)
   if (isNew) await files.copyAccess(dataDir, directory).catch(() => undefined)
-}
-
-const POLL_MS = 5000
-
-const waitWhileUnready = async ({ askOwner, waitMs = 0 }: DailyTask): Promise<void> => {
-  for (let leftMs = waitMs; leftMs > 0 && (await askOwner()).kind === 'NotReady'; leftMs -= POLL_MS)
-    await sleep(Math.min(leftMs, POLL_MS))
 }
 
 const expectReady = async (task: DailyTask): Promise<void> => {

@@ -1,9 +1,20 @@
 /** Decides whether the files of a server are current enough for a backup. */
 import type { LockOwner } from '../../host/lock.js'
+import { sleep } from '../../host/runtime/wait.js'
 import type { BackupFailure } from './failure.js'
 
 /** Asks the process that has locked the source's dataDir. */
 export type AskOwner = () => Promise<LockOwner>
+
+const POLL_MS = 5000
+
+/** Waits while a server is running but not ready, for at most `limitMs`. Calls `onWait` once, before the first pause. */
+export const waitWhileUnready = async (askOwner: AskOwner, limitMs: number, onWait: () => void): Promise<void> => {
+  for (let leftMs = limitMs; leftMs > 0 && (await askOwner()).kind === 'NotReady'; leftMs -= POLL_MS) {
+    if (leftMs === limitMs) onWait()
+    await sleep(Math.min(leftMs, POLL_MS))
+  }
+}
 
 /** Returns the failure of a daily backup, which needs a ready server, or undefined if the server is ready. */
 export const requireReady = (dataDir: string, owner: LockOwner): BackupFailure | undefined =>

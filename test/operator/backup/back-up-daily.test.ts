@@ -7,6 +7,7 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { LockOwner } from '../../../src/host/lock.js'
 import { backUpDaily } from '../../../src/operator/backup/back-up-daily.js'
 import { readBackup } from '../../../src/operator/backup/backup-file.js'
+import { waitWhileUnready } from '../../../src/operator/backup/readiness.js'
 import { StorageFailure } from '../../../src/storage/error.js'
 import { BACKUPS, diskAt, hostOf, LOCATION, namesOn, setData, snapshotAt } from './support.js'
 
@@ -141,8 +142,10 @@ it.each([
   const answers = Array.from({ length: count }, (): LockOwner => ({ kind: 'NotReady', reason: '' }))
   const askOwner = () => Promise.resolve(answers.shift() ?? READY)
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }).setTimerTickMode('nextTimerAsync')
-  const task = { location: LOCATION, count: 3, askOwner, waitMs: 10_000, warn: () => undefined }
-  expect(isRight(await backUpDaily(hostOf(disk), task))).toBe(isSaved)
+  const onWait = vi.fn()
+  await waitWhileUnready(askOwner, 10_000, onWait)
+  const result = await backUpDaily(hostOf(disk), { location: LOCATION, count: 3, askOwner, warn: () => undefined })
+  expect([isRight(result), onWait.mock.calls.length]).toEqual([isSaved, 1])
 })
 
 it('changes nothing while another run holds the lock', async () => {

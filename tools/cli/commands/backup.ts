@@ -17,7 +17,7 @@ import { backUp, directorySource, canReplace, type OnPart, type Source } from '.
 import { backUpDaily, type DailyResult } from '../../../src/operator/backup/back-up-daily.js'
 import type { Backup } from '../../../src/operator/backup/backup-file.js'
 import type { BackupFailure } from '../../../src/operator/backup/failure.js'
-import type { AskOwner } from '../../../src/operator/backup/readiness.js'
+import { type AskOwner, waitWhileUnready } from '../../../src/operator/backup/readiness.js'
 import { askUnlockedServer } from '../../../src/operator/backup/unlocked-server.js'
 import { type AdminServer, adminSource } from '../../../src/operator/node/admin-snapshot.js'
 import { historyIdIn } from '../../../src/server/peers/history-id.js'
@@ -117,9 +117,11 @@ const saveDaily = async (argument: string, count: number, flags: Flags): Promise
   const location = chosen.right
   if ('address' in location)
     return reportUsageError(`--keep needs the server's files, but ${argument} is an address. Pass its zoo.cfg`)
+  const askOwner = askOwnerOf(location)
+  await waitWhileUnready(askOwner, flags.wait ?? 0, () => process.stderr.write('Waiting until the server is ready\n'))
   const named = process.env[BACKUP_DIRECTORY_VARIABLE] ?? ''
-  const task = { location, count, directory: named === '' ? undefined : resolve(named), waitMs: flags.wait, warn }
-  const work = (onPart: OnPart) => backUpDaily(nodeHost, { ...task, askOwner: askOwnerOf(location), onPart })
+  const task = { location, count, directory: named === '' ? undefined : resolve(named), askOwner, warn }
+  const work = (onPart: OnPart) => backUpDaily(nodeHost, { ...task, onPart })
   return run(flags, 'the backup', work, describeDaily)
 }
 
