@@ -1,9 +1,13 @@
 /** Checks that one server process enforces its limits, keeps exact counters, and schedules the work that it defers. */
 import { between } from '../../../src/core/history.js'
 import * as Sequences from '../../../src/core/sequence.js'
-import { sizeOf, localWeight } from '../../../src/server/replies.js'
+import type { ServerConfig } from '../../../src/server/config.js'
+import { isOrdered } from '../../../src/server/ordered.js'
+import { sizeOf } from '../../../src/server/replies.js'
 import type { ConnectionId } from '../../../src/server/event.js'
 import type { Connection } from '../../../src/server/state.js'
+import type { Request } from '../../../src/service/request.js'
+import { watchCountOf } from '../../../src/service/set-watches.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import * as Watches from '../../../src/service/watch.js'
 import { lengthOf } from '../../../src/service/watchers.js'
@@ -157,9 +161,17 @@ const isServerLoadAbove = ({ after, config }: ObservedStep, share: number): bool
   after.outstandingRequests > share * config.globalOutstandingLimit ||
   after.outstandingBytes > share * config.limits.outstandingBytes
 
+/** Returns the work for a request in responses. A step's worth of restored watches equals a step's worth of responses. */
+const weightOf = ({ limits }: ServerConfig, request: Request): number => {
+  if ('relativeZxid' in request)
+    return Math.ceil((watchCountOf(request) * limits.answersPerStep) / limits.watchesPerStep) || 1
+  if (request.op === 'multiRead') return request.operations.length || 1
+  return isOrdered(request) ? 0 : 1
+}
+
 /** Returns the weight of the connection's queued requests that this server answers without the leader. */
 const localWorkOf = ({ config }: ObservedStep, { pending }: Connection): number =>
-  sumOf(Sequences.toArray(pending), ({ request }) => localWeight(config, request))
+  sumOf(Sequences.toArray(pending), ({ request }) => weightOf(config, request))
 
 /** Returns the highest share of a limit that the connection's queue uses. The queue is full at 1. */
 const queueLoadOf = ({ config: { limits } }: ObservedStep, connection: Connection, localWork: number): number =>

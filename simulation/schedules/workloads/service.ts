@@ -146,7 +146,11 @@ const flood: Episode = ({ server }) => [
 /** The clients of one server watch the same nodes. Some leave with their watches, while others add more. */
 const crowd: Episode = ({ server }) => {
   const paths = ['/', '/a', '/a/b']
-  const watch = repeat(10, send(['addWatch', 'addWatch', 'setWatches', 'getChildren', 'exists'], paths))
+  // The last client has only one-shot watches, so no number of events may close its connection.
+  const watch = [
+    repeat(8, send(['addWatch', 'addWatch', 'setWatches', 'getChildren', 'exists'], paths, SLOTS.slice(0, -1))),
+    repeat(2, send(['getData'], paths, SLOTS.slice(-1))),
+  ]
   const change: RawRequest = { op: 'multi', operations: paths.map((path) => ({ op: 'setData', path })) }
   const round = [watch, wait(5), { kind: 'rawSend', slot: 0, request: change } as const, wait(20)]
   return [
@@ -317,7 +321,7 @@ const EPISODE_COMMANDS = 60
 const serviceEpisodes = episodes(
   ...[anything, permissions, watches, reapable].flatMap((steps) => [() => steps, () => steps]),
   ...[borderlines, freshAcl, pipeline, quotas, heartbeats].map((steps) => () => steps),
-  ...[largeSession, largeSession, move, move, outage, outage, restrictedNode, flood, crowd, lateReturns],
+  ...[largeSession, largeSession, move, move, outage, outage, restrictedNode, lateReturns],
   // Wide nodes are slow to check, so they are rare.
   (participants) => either(wideNode(participants), [], [], []),
 )
@@ -335,7 +339,7 @@ export const service: Workload = (options, length) =>
     wait(50),
     episodes((participants) => [logins(participants), freshAcl, borderlines, tightQuota])(options, 1),
     episodes(restrictedNode)(options, 1),
-    episodes(flood, crowd)(options, 1),
+    everyEpisode(flood, crowd)(options, 1),
     serviceEpisodes(options, 2 * EPISODE_COMMANDS),
     randomCommands(options, 8),
     serviceEpisodes(options, EPISODE_COMMANDS),

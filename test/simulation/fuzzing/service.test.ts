@@ -11,7 +11,13 @@ import { parseScenario, renderScenario } from '../../../simulation/world/scenari
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { LimitName } from '../../../simulation/world/service-profile.js'
 import { limitNames } from '../../../simulation/world/service-profile.js'
-import { ignoreEvents, rewriteConfig, rewriteEffects, rewriteSteps } from '../../../simulation/bugs/fault.js'
+import {
+  ignoreEvents,
+  rewriteConfig,
+  rewriteEffects,
+  rewriteEvents,
+  rewriteSteps,
+} from '../../../simulation/bugs/fault.js'
 import { dropsWatchEvents } from '../../../simulation/bugs/server-patches.js'
 import { ProtocolClient } from '../../../src/client/client.js'
 import type { ClientEvent } from '../../../src/client/protocol.js'
@@ -128,6 +134,35 @@ const faults: readonly (readonly [name: string, clause: string, program: Program
   ['does not finish deferred work', 'LIMITS', rewriteEffects((effect) => (effect.kind === 'Continue' ? [] : [effect]))],
   ['counts characters instead of bytes', 'ACCOUNTING', countingCharacters],
   ['writes no audit entries', 'ACCOUNTING', rewriteEffects((effect) => (effect.kind === 'Audited' ? [] : [effect]))],
+  [
+    'audits no deletion of an ephemeral node',
+    'ACCOUNTING',
+    rewriteEffects((effect) => (effect.kind === 'Audited' && effect.entries[0]?.users === undefined ? [] : [effect])),
+  ],
+  [
+    'waits for its client after a few bytes',
+    'ACCOUNTING',
+    rewriteConfig((config) => ({ ...config, limits: { ...config.limits, answerBytesPerStep: 1 } })),
+  ],
+  [
+    'scans for expired nodes without a pause',
+    'LIMITS',
+    rewriteConfig((config) => ({ ...config, reaping: { ...config.reaping, checkIntervalMs: 40 } })),
+  ],
+  [
+    'forwards each request twice',
+    'LIMITS',
+    rewriteEffects((effect) =>
+      effect.kind === 'Send' && effect.packet.type === 'REQUEST' && effect.packet.request.cxid > 0
+        ? [effect, effect]
+        : [effect],
+    ),
+  ],
+  [
+    'ignores certificates',
+    'READ-1',
+    rewriteEvents((event) => (event.kind === 'ClientOpened' ? { ...event, subject: undefined } : event)),
+  ],
   ['drops watch events', 'SESS-6', dropsWatchEvents],
   [
     'shows its own zxid in a response to setWatches',
