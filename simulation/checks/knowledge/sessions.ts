@@ -13,7 +13,7 @@ import { showSessionId } from '../../../src/service/session.js'
 import * as SortedMaps from '../../../src/service/sorted-map.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import { hasFired, type ObservedStep } from '../step.js'
-import { isShort, noticeMsOf, termsOf } from '../terms.js'
+import { isCovered, isShort, noticeMsOf, termsOf } from '../terms.js'
 import { type Contacts, isSynced, TOLERANCE_MS } from './contacts.js'
 
 /** The activity of a session in one step. A `certain` one must extend the session, and any other may. */
@@ -95,6 +95,7 @@ export class SessionCheck {
       }
     }
     if (sessions !== former || after.database.sessions !== before.database.sessions) checkTable(step, leadership)
+    if (before.leadership === undefined) checkWarning(step, leadership)
     if (hasFired(step, 'session.expiry')) checkNextTimer(step, leadership)
   }
 
@@ -174,6 +175,14 @@ interface Tracked {
 }
 
 type Fail = (clause: string, what: string) => void
+
+/** A new leader warns exactly if longer terms of an earlier epoch delay the expiry of its sessions (SESS-7.11). */
+const checkWarning = ({ after, effects, report }: ObservedStep, { sessions }: Leadership): void => {
+  const { current, running } = after.lease.terms
+  const isDelayed = sessions.size > 0 && !isCovered(running, current)
+  if (effects.some((each) => each.kind === 'Log' && each.line[2] === 'expiry.delayed') !== isDelayed)
+    report('SESS-7', `${isDelayed ? 'does not warn' : 'warns without a reason'} that sessions may expire later`)
+}
 
 /** The leader tracks every session, and none whose closeSession it has applied. */
 const checkTable = ({ after: { database }, report }: ObservedStep, { outstanding, sessions }: Leadership): void => {
