@@ -4,6 +4,8 @@
  * A budget is a limit on how long a server may take to make progress. Time counts only while the processes, disks and
  * links that it needs are healthy. An election has no budget during a partial partition, because the ensemble may have
  * no leader until that ends. A run with `--bug` has no budgets, because they could end it before the bug shows.
+ *
+ * The same record of each process's messages also shows what it may know (knowledge.ts) and keep (resources.ts).
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerConfig } from '../../../src/server/config.js'
