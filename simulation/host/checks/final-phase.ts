@@ -31,6 +31,12 @@ export const FIREWALL_IDLE_MS = 10_000
 /** An idle period outlasts a firewall's memory, the longest generated lease, and the rate limits of the election port. */
 const IDLE_MS = FIREWALL_IDLE_MS + 3000
 
+/**
+ * The most that one server sends to another in that period. It tests two ports twice, may replace an election link, and
+ * reports its last commit. Each heartbeat and each transaction causes a few more packets.
+ */
+const IDLE_TRAFFIC = { connections: 10, packets: 200, packetsPerCause: 8 }
+
 /** A slow fsync takes this share of the shortest syncLimit. That is 3 s with the timeouts of ZooKeeper's sample zoo.cfg. */
 const SLOW_SYNC_SHARE = 0.3
 /** The share until the failover, if tiny limits apply. Their back-pressure makes heartbeats wait for several fsyncs. */
@@ -200,9 +206,27 @@ export class FinalPhase {
     }
   }
 
-  private stayIdle(): Promise<void> {
-    this.ensemble.log.note('essential', `the clients are idle for ${IDLE_MS} ms`)
-    return this.ensemble.loop.sleep(IDLE_MS)
+  /** Waits, and limits the traffic among the healed servers. Only the holders of locks still cause transactions. */
+  private async stayIdle(): Promise<void> {
+    const { ensemble, healed } = this
+    const { log, loop } = ensemble
+    log.note('essential', `the clients are idle for ${IDLE_MS} ms`)
+    const countCommits = (): number => healed[0]?.state?.database.lastProcessed.counter ?? 0
+    const paths = healed.flatMap((from) =>
+      healed.filter((to) => to !== from).map((to) => ({ from, to, link: from.machine.node.linkTo(to.machine.node) })),
+    )
+    const earlier = paths.map((path) => ({ ...path, accepted: path.link.accepted, packets: path.link.packets }))
+    const commits = countCommits()
+    await loop.sleep(IDLE_MS)
+    const heartbeats = (2 * IDLE_MS) / Math.min(...healed.map(({ timeouts }) => timeouts.tickTimeMs))
+    const maxPackets =
+      IDLE_TRAFFIC.packets + IDLE_TRAFFIC.packetsPerCause * (heartbeats + Math.abs(countCommits() - commits))
+    for (const { accepted, from, link, packets, to } of earlier) {
+      const [opened, sent] = [link.accepted - accepted, link.packets - packets]
+      const what = `server ${from.id} opens ${opened} connections and sends ${sent} packets to server ${to.id}`
+      if (opened > IDLE_TRAFFIC.connections || sent > maxPackets)
+        log.report('DISRUPTION', `${what} in an idle period of ${IDLE_MS} ms`)
+    }
   }
 
   private async openSession(server: Server): Promise<Session> {

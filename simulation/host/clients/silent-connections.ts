@@ -1,4 +1,11 @@
 /** Opens connections that never identify themselves, as a port scanner does, and checks that the server closes them. */
+import { limits } from '../../../src/configuration/limits.js'
+import type { ServerId } from '../../../src/core/configuration.js'
+import { ZERO } from '../../../src/core/zxid.js'
+import type { Packet } from '../../../src/server/packet.js'
+import { encodeHandshake } from '../../../src/wire/election.js'
+import { Writer } from '../../../src/wire/jute.js'
+import { encodePacket } from '../../../src/wire/quorum.js'
 import type { Network } from '../../../src/host/host.js'
 import { pick } from '../../world/random.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
@@ -9,27 +16,53 @@ import { TcpSocket } from '../system/tcp-socket.js'
 /** Exceeds the time to request a session, and the three ticks in which a peer must identify itself. */
 const LIMIT_MS = 11_000
 
-/** A scanner sends nothing, an unfinished prefix, or bytes that no port accepts. */
-const GREETINGS = [Buffer.alloc(0), Buffer.alloc(0), Buffer.alloc(3), Buffer.alloc(64, 0xfe)] as const
+/** A server closes a connection as soon as it has read a complete greeting. This time allows for a slow network. */
+const COMPLETE_LIMIT_MS = 1500
+
+/** Greetings after which a server must wait for more bytes. */
+const UNFINISHED = [Buffer.alloc(0), Buffer.alloc(3)] as const
+const GARBAGE = Buffer.alloc(64, 0xfe)
+
+const bytesOf = (packet: Packet, self: ServerId): Uint8Array => {
+  const writer = new Writer()
+  encodePacket(writer, packet, { self, configurationText: '' })
+  return writer.written()
+}
+
+/** For each port, greetings that the server with this id must refuse, or answer and close. */
+const COMPLETE: Readonly<Record<string, (id: ServerId) => readonly Uint8Array[]>> = {
+  // A truncated session request, the length of one that is too large, a four-letter word, and telnet's interrupt.
+  client: () => ['0000000100', '000f0000', '73727672', 'fff4fffd'].map((hex) => Buffer.from(hex, 'hex')),
+  quorum: (id) => [
+    bytesOf({ type: 'ACK', zxid: ZERO }, id),
+    bytesOf({ type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch: 0, configurationVersion: ZERO }, id),
+  ],
+  election: (id) => [encodeHandshake({ id, addresses: [`localhost:${PORTS.election}`] })],
+}
 
 const POLL_MS = 100
 
 /** Connects to every port of a server, and returns at once. A server that loads holds the connection without a limit. */
 export const connectIdly = ({ log, loop }: Ensemble, network: Network, { id, machine }: Server): void => {
   for (const [name, port] of Object.entries(PORTS)) {
+    const isComplete = loop.random.below(2) === 0
+    const greeting = pick<Uint8Array>(loop.random, isComplete ? [GARBAGE, ...(COMPLETE[name]?.(id) ?? [])] : UNFINISHED)
     const socket = network.dial({ host: machine.node.ip, port }, () => {
-      socket.write(pick(loop.random, GREETINGS))
+      socket.write(greeting)
       watch()
     })
-    socket.on('error', () => undefined)
+    socket.on('error', () => undefined).resume()
     const watch = (): void => {
       const peer = socket instanceof TcpSocket ? socket.peer : undefined
       if (peer?.isClosed === false && !peer.isInUse) return void loop.schedule(loop.main, POLL_MS, watch)
       const sinceMs = loop.nowMs
-      loop.schedule(loop.main, LIMIT_MS, () => {
+      loop.schedule(loop.main, isComplete ? COMPLETE_LIMIT_MS : LIMIT_MS, () => {
         const wasPaused = (machine.process?.pausedUntilMs ?? 0) > sinceMs
         if (peer?.isClosed === false && !wasPaused)
-          log.report('IDLE', `server ${id} keeps a connection to its ${name} port that has not identified itself`)
+          log.report(
+            'IDLE',
+            `server ${id} keeps a connection to its ${name} port after the greeting "${Buffer.from(greeting).toString('hex')}"`,
+          )
         socket.destroy()
       })
     }
@@ -40,11 +73,11 @@ export const connectIdly = ({ log, loop }: Ensemble, network: Network, { id, mac
 const FLOOD_CONNECTIONS = 70
 const FLOOD_MS = 200
 
-/** Fills ports of a server with silent connections, and then closes them. */
+/** Fills ports of a server with silent connections, and then closes them. The ports for peers must limit them. */
 export const flood = async (
-  { loop }: Ensemble,
+  { log, loop }: Ensemble,
   network: Network,
-  { machine }: Server,
+  { id, machine }: Server,
   ports: readonly number[] = Object.values(PORTS),
 ): Promise<void> => {
   const sockets = ports.flatMap((port) =>
@@ -52,5 +85,11 @@ export const flood = async (
   )
   for (const socket of sockets) socket.on('error', () => undefined)
   await loop.sleep(FLOOD_MS)
+  const kept = sockets.flatMap((socket) => (socket instanceof TcpSocket ? (socket.peer ?? []) : []))
+  for (const port of [PORTS.quorum, PORTS.election]) {
+    const { length } = kept.filter((peer) => peer.port === port && peer.isInUse && !peer.isClosed)
+    if (length > limits.pendingPerAddress)
+      log.report('IDLE', `server ${id} keeps ${length} silent connections from one address on port ${port}`)
+  }
   for (const socket of sockets) socket.destroy()
 }

@@ -1,11 +1,11 @@
 /** The files that an operator puts on a simulated machine. They have the settings of `zab init`, without TLS and HTTP. */
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { ensembleSettings } from '../../../src/configuration/generated.js'
 import { lineOf } from '../../../src/configuration/server-lines.js'
 import type { Configuration, Member, ServerId } from '../../../src/core/configuration.js'
 import { renderProperties } from '../../../src/service/configuration/properties.js'
 import { secret } from '../../../src/service/secret.js'
-import { VERSION_DIRECTORY } from '../../../src/storage/names.js'
+import { filesOf, type NamedFile, VERSION_DIRECTORY } from '../../../src/storage/names.js'
 import type { Timeouts } from '../../world/timeouts.js'
 import type { Machine } from '../system/machine.js'
 import type { HostSchedule } from '../schedule/schedule.js'
@@ -189,6 +189,23 @@ const put = async ({ disk }: Machine, files: Readonly<Record<string, string>>): 
 /** Returns whether the file is one of the server's data files, as opposed to its configuration. */
 export const isDataFile = (path: string): boolean =>
   dirname(path).endsWith(`/${VERSION_DIRECTORY}`) && !isKeptFile(path)
+
+/** The snapshots and logs on a machine, oldest first, and their total sizes. */
+export interface HistoryFiles {
+  readonly snapshots: readonly NamedFile[]
+  readonly logs: readonly NamedFile[]
+  readonly snapshotBytes: number
+  readonly logBytes: number
+}
+
+export const historyFilesOf = ({ disk }: Machine): HistoryFiles => {
+  const paths = disk.paths().filter(isDataFile)
+  const sizeOf = (prefix: string): number =>
+    paths.reduce((sum, path) => sum + (basename(path).startsWith(prefix) ? disk.read(path).length : 0), 0)
+  const names = paths.map((path) => basename(path).replace(/\.gz$/, ''))
+  const [snapshots, logs] = [filesOf('snapshot', names), filesOf('log', names)]
+  return { snapshots, logs, snapshotBytes: sizeOf('snapshot.'), logBytes: sizeOf('log.') }
+}
 
 /** Returns whether a restore has set the file aside. */
 export const isKeptFile = (path: string): boolean => path.includes('/before-restore')

@@ -6,6 +6,7 @@ import * as Core from '../../../src/core/peer.js'
 import { checkedStep } from '../../../src/server/peers/claims.js'
 import type { ServerConfig, StepCore } from '../../../src/server/config.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
+import type { LogEvent } from '../../../src/server/log-event.js'
 import { explainForeign } from '../../../src/server/peers/foreign.js'
 import { isWithheld } from '../../../src/server/peers/hand-over.js'
 import type { Transaction } from '../../../src/service/transaction.js'
@@ -32,6 +33,8 @@ export interface HostHooks extends Pick<WorldHooks, 'beforeEffect' | 'stopped'> 
   readonly beforeEffects?: (step: HostStep) => void
   /** Called when the shell has executed an effect. */
   readonly afterEffect?: (id: ServerId, effect: ServerEffect) => void
+  /** Called when a server has written a line to its log. */
+  readonly logged?: (id: ServerId, event: LogEvent) => void
   /** Called when the fuzzer saves an image of a server's disk, and when it reverts the disk to the latest one. */
   readonly imageSaved?: (id: ServerId) => void
   readonly reverted?: (id: ServerId) => void

@@ -1,10 +1,9 @@
 /** What the documentation promises about availability and disk use, in terms that an operator can observe. */
 import { basename } from 'node:path'
 import * as Zxids from '../../../src/core/zxid.js'
-import { filesOf } from '../../../src/storage/names.js'
 import type { Ensemble } from './ensemble.js'
 import type { Excuse } from './excuses.js'
-import { allTimeoutsOf, isDataFile, zooCfgOf } from './installation.js'
+import { allTimeoutsOf, historyFilesOf, isDataFile, zooCfgOf } from './installation.js'
 import type { Server } from './server.js'
 
 /** Returns the members that are certain to count toward a quorum. There are none until all know the current members. */
@@ -54,8 +53,8 @@ export const findWrongFiles = (
   const names = server.machine.disk
     .paths()
     .filter(isDataFile)
-    .map((path) => basename(path).replace(/\.gz$/, ''))
-  const [snapshots, logs] = [filesOf('snapshot', names), filesOf('log', names)]
+    .map((path) => basename(path))
+  const { logs, snapshots } = historyFilesOf(server.machine)
   const [oldest, newest] = [snapshots[0]?.zxid ?? Zxids.ZERO, snapshots.at(-1)?.zxid ?? Zxids.ZERO]
   const others = names.filter((name) => !/^(?:log\.|snapshot\.|damaged-|replaced-)/.test(name))
   const unsaved = acknowledged.filter((zxid) => Zxids.isAfter(zxid, newest)).length

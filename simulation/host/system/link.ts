@@ -17,10 +17,13 @@ export class Link {
   /** The number of connections that the receiving machine has accepted, and the time of the last one. */
   accepted = 0
   acceptedAtMs = -Infinity
+  /** The number of packets that have entered the link. */
+  packets = 0
   private busyUntilMs = 0
 
   /** Queues one turn of a connection's bytes. Returns their number, and the time until they have passed. */
   enqueue(waitingBytes: number, nowMs: number): { readonly bytes: number; readonly delayMs: number } {
+    this.packets += 1
     const bytesPerSecond = Math.min(this.bytesPerSecond, this.narrowBytesPerSecond)
     if (bytesPerSecond === Infinity) return { bytes: Infinity, delayMs: 0 }
     // A simulated connection waits for each turn to arrive. Distant turns are larger, so that this costs no bandwidth.

@@ -94,6 +94,11 @@ export const drill = (cast: Cast): HostSteps => {
     const reboot: HostSteps = [{ kind: 'stop', how: 'powerCut', group: [server] }, start(server)]
     return [repeat(4, [reboot, wait(100, 300)]), wait(22_000), reboot, { kind: 'check' }]
   })
+  /** Each life is shorter than the intervals of snapshots, purges and the record of commits, so its limits span lives. */
+  const shortLives = (group: readonly ServerId[], count: number): HostSteps => [
+    repeat(count, [{ kind: 'write', count: 3, bytes: 100 }, stop(cast, group), start(...group)]),
+    { kind: 'check' },
+  ]
   const failover = wait((syncLimit + 2) * tickMs)
   /** The old leader gets a TRUNC only if it returns before the first write of the new epoch. */
   const deposedLeader: HostSteps = [
@@ -151,6 +156,8 @@ export const drill = (cast: Cast): HostSteps => {
     ])
   const choices: readonly (readonly [AnyFault, HostSteps])[] = [
     ['shutdown', rollingRestart],
+    ['shutdown', onOne((server) => shortLives([server], 8))],
+    ['kill', shortLives(servers, 4)],
     ['crashAtEffect', stalls],
     ['crash', reboots],
     ['pause', [repeat(3, [briefPause, wait((syncLimit + 1) * tickMs)]), commonPause]],

@@ -63,15 +63,16 @@ export const lastFaults = (cast: Cast): HostSteps => [
 
 /** Injects one fault into the running ensemble, which keeps writing. Most faults end with the round. */
 export const disturbance = (cast: Cast): HostSteps => {
-  const { servers, tickMs } = cast
-  const [faults, longMs] = [liveFaults(cast), longMsOf(cast)]
+  const { enabled, servers, syncLimit, tickMs } = cast
+  const faults = liveFaults(cast)
+  const longMs = enabled.has('shortSession') ? longMsOf(cast) : (2 * syncLimit + 2) * tickMs
   if (faults.length === 0) return []
   return either(...faults).chain((injected) =>
     all([
       // With all servers, the ensemble can continue without the one that the fault strikes.
       sometimes(65, { kind: 'start', group: servers }, { kind: 'check' }),
       [sometimes(50, load, wait(1, 5)), injected, load, sometimes(50, roam)],
-      // The waits are shorter than a failover, longer than one, and longer than a short session.
+      // The waits are shorter than a failover, longer than one, and longer than any short session.
       [wait(10, tickMs, 5 * tickMs, longMs, longMs), sometimes(30, { kind: 'check' }, write)],
       sometimes(85, { kind: 'heal' }, injected.flatMap(repairs), sometimes(60, { kind: 'check' })),
     ]),

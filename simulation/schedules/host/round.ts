@@ -29,7 +29,7 @@ export const rounds = (plans: readonly (readonly [Cast, readonly ServerId[]])[])
     )
 
 const trouble = (cast: Cast): HostSteps => [
-  [sometimes(50, roam, wait(100)), sometimes(25, slowRead)],
+  [sometimes(50, roam, wait(100)), sometimes(50, slowRead)],
   [sometimes(50, disturbance(cast)), sometimes(50, troubledJoin(cast)), drill(cast)],
 ]
 
@@ -57,7 +57,7 @@ const round = (cast: Cast, absent: readonly ServerId[], episodes: HostSteps): Ho
     sometimes(35, stopSome(false), start, write),
     episodes,
     victims.map((server) => sometimes(80, { kind: 'repair', server })),
-    sometimes(15, runbook(cast, EARLY_RUNBOOKS)),
+    sometimes(10, runbook(cast, EARLY_RUNBOOKS)),
     // A server records its progress every second.
     sometimes(60, wait(1200)),
   ]

@@ -23,13 +23,13 @@ export const SAMPLE_TIMING =
 
 /** Generates the timeouts of `zab init`, a recommended row, those of the sample, or any others. */
 const timings: fc.Arbitrary<string> = weighted(
-  [2, fc.constant('')],
+  [4, fc.constant('')],
   [1, fc.constantFrom(...RECOMMENDED_TIMINGS.slice(1).map(showPairs))],
   [2, fc.constant(SAMPLE_TIMING)],
   [
-    3,
+    4,
     fc
-      .constantFrom(200, 500, 500, 2000)
+      .constantFrom(200, 500, 500, 500, 1000, 2000)
       .chain((tickTime) =>
         objects(
           { tickTime },

@@ -24,6 +24,7 @@ const COMMON: readonly AnyFault[] = [
 const RARITY: Partial<Readonly<Record<AnyFault, number>>> = {
   distantServer: 4,
   busyLink: 2,
+  shortSession: 2,
   foreignDisk: 4,
   // It replaces the rounds.
   memberCommand: 3,

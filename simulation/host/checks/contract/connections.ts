@@ -2,6 +2,7 @@
  * Checks the quorum connections of one process (rules 4, 5 and 7). The simulated sockets show which two ends belong
  * together, and which end has closed first.
  */
+import type { Limits } from '../../../../src/configuration/limits.js'
 import type { ServerId } from '../../../../src/core/configuration.js'
 import type { ConnectionSide, QuorumMessage } from '../../../../src/core/message.js'
 import type { Zxid } from '../../../../src/core/zxid.js'
@@ -19,7 +20,7 @@ import { membersOf, PORTS } from '../../ensemble/installation.js'
 import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 import { reportUnless } from '../../ensemble/run-log.js'
 import type { TcpSocket } from '../../system/tcp-socket.js'
-import type { Context } from './context.js'
+import { type Context, isBacklogFull, limitsOf } from './context.js'
 import { entriesAfter, isSameEntry, upTo } from './logs.js'
 import { latest } from './promised-disk.js'
 import { hasLogFrom } from './storage.js'
@@ -32,17 +33,22 @@ interface Link {
   readonly socket: TcpSocket
   /** The zxid after which the server has streamed its log, if it has. */
   logStart?: Zxid
+  /** The number of times that the shell has reported the progress of a synchronization. */
+  progress: number
 }
 
 export class ConnectionCheck implements HostHooks {
   /** The sockets that the shell has not reported yet. */
   private unreported: TcpSocket[] = []
   private readonly links = { leader: new Map<ServerId, Link>(), learner: new Map<ServerId, Link>() }
+  private readonly limits: Limits
 
   constructor(
     private readonly context: Context,
     private readonly inFlight: InFlight,
-  ) {}
+  ) {
+    this.limits = limitsOf(context)
+  }
 
   opened(_: ServerId, socket: TcpSocket): void {
     if (socket.port === PORTS.quorum)
@@ -54,6 +60,7 @@ export class ConnectionCheck implements HostHooks {
     if (event.kind === 'Connected') this.connect(event.from, event.side)
     if (event.kind === 'Disconnected') this.checkClosing(event.from, event.side)
     if (event.kind === 'Received') this.receive(step, event)
+    if (event.kind === 'Progressed') this.checkProgress(event.from, event.side)
     if (event.kind === 'LeaderHeld' && this.links.leader.get(event.from)?.socket.isPaused() !== true)
       this.context.report('LIVE-3', `reports that it does not read from server ${event.from}, but has not paused`)
   }
@@ -78,7 +85,7 @@ export class ConnectionCheck implements HostHooks {
     this.close(from, side)
     this.unreported = this.unreported.filter((each) => each !== socket)
     this.inFlight.set(socket, [])
-    this.links[side].set(from, { socket })
+    this.links[side].set(from, { socket, progress: 0 })
   }
 
   /** Returns the open and unreported sockets whose other end is this server, in this role. */
@@ -116,6 +123,15 @@ export class ConnectionCheck implements HostHooks {
     this.close(from, side)
   }
 
+  /** Each report extends a timeout, so a transfer that has stalled must cause none. */
+  private checkProgress(from: ServerId, side: ConnectionSide): void {
+    const link = this.links[side].get(from)
+    if (link === undefined) return
+    const bytes = side === 'leader' ? link.socket.bytesRead : link.socket.bytesWritten
+    if ((link.progress += 1) * this.limits.progressBytes > bytes)
+      this.context.report('LIVE-3', `reports progress with server ${from} ${link.progress} times, after ${bytes} bytes`)
+  }
+
   private send(link: Link | undefined, packets: readonly Packet[]): void {
     if (link !== undefined) this.inFlight.get(link.socket)?.push(...packets)
   }
@@ -135,6 +151,8 @@ export class ConnectionCheck implements HostHooks {
     const { ensemble, report } = this.context
     const socket = this.links[side].get(from)?.socket
     if (socket === undefined) return report('HOST-4', `reports a ${packet.type} of server ${from} without a connection`)
+    if (packet.type === 'REQUEST' && !this.context.server.isStopping && isBacklogFull(this.context, this.limits))
+      report('CLIENT-PORT', `has a full backlog, but takes a request from server ${from}`)
     // A server with another ensemble's data has no checker that records its packets. They may outlive that server.
     const isForeign = ensemble.select([from])[0]?.hasForeignData === true
     if (isForeign || (socket.peer?.isClosed === true && !this.inFlight.has(socket.peer))) return

@@ -1,4 +1,5 @@
 /** What the checkers of the contract share. */
+import { type Limits, limitsFor } from '../../../../src/configuration/limits.js'
 import type { Ensemble } from '../../ensemble/ensemble.js'
 import type { Server } from '../../ensemble/server.js'
 import type { Logs } from './logs.js'
@@ -22,6 +23,22 @@ export const harmOf = (context: Context): Harm => {
   if (isTampered(context)) return 'Damage'
   return context.server.isDamaged ? 'Flaw' : 'None'
 }
+
+/** Returns the limits of the server's host. */
+export const limitsOf = ({ ensemble, server }: Context): Limits => ({
+  ...limitsFor(server.machine.hardware.memoryBytes),
+  ...ensemble.schedule.limits,
+})
+
+/**
+ * Returns whether the transactions that wait for the disk certainly fill the backlog, so that the ports must hold requests
+ * back. The oldest write does not count, because a part of it may be durable.
+ */
+export const isBacklogFull = ({ promised }: Context, { backlogBytes }: Limits): boolean =>
+  promised.unsynced
+    .slice(1)
+    .flatMap(({ write }) => (write.kind === 'Append' ? write.entries : []))
+    .reduce((sum, { transaction }) => sum + transaction.bytes.length, 0) >= backlogBytes
 
 /** Returns whether damage may have changed the server's files since storage last reported them. */
 export const isTampered = ({ knownDamages, server }: Context): boolean => server.damages.total > knownDamages

@@ -1,7 +1,7 @@
 /**
  * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
  * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover elections, leases,
- * the fence, old disks, timers, clients and the ids in messages. spec/clauses/invariants.md describes all checks of this folder.
+ * the fence, old disks, files, timers, clients and the ids in messages. spec/clauses/invariants.md describes all checks of this folder.
  */
 import type { ServerId } from '../../../../src/core/configuration.js'
 import { checkElections, checkVotes } from '../../../checks/elections.js'
@@ -14,6 +14,7 @@ import { ConnectionCheck } from './connections.js'
 import type { Context } from './context.js'
 import { Copies } from './copies.js'
 import { FenceCheck } from './fence.js'
+import { FileCheck } from './files.js'
 import { FloorRecord } from './floors.js'
 import { IntroductionCheck } from './introductions.js'
 import { type Grants, LeaseCheck } from './leases.js'
@@ -36,10 +37,15 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
   const notifications = new NotificationCheck(ensemble, (id) => of(id).find((each) => each instanceof FloorRecord))
   /** What storage had promised when each image of a disk was saved. */
   const images = new Map<ServerId, PromisedDisk | undefined>()
+  const files = new Map<ServerId, FileCheck>()
   const contextOf = (server: Server): Context => {
     const report = (clause: string, what: string): void => ensemble.log.report(clause, `server ${server.id} ${what}`)
     const context = { ensemble, logs, server, report, promised: newDisk(logs), knownDamages: 0 }
-    server.machine.onChange = (operation, path) => copies.afterChange(context, operation, path)
+    files.set(server.id, new FileCheck(context))
+    server.machine.onChange = (operation, path) => {
+      copies.afterChange(context, operation, path)
+      if (operation.startsWith('renames')) files.get(server.id)?.renamed(path)
+    }
     return context
   }
   const contexts = new Map(ensemble.servers.map((server) => [server.id, contextOf(server)]))
@@ -57,6 +63,7 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
     ...(context.server.hasForeignData
       ? []
       : [new StorageCheck(context, copies), new StepCheck(context), new ConnectionCheck(context, inFlight)]),
+    files.get(context.server.id) ?? {},
     // It reads the disk that `StorageCheck` has recorded at a start.
     survivors,
     oldDisks,
@@ -75,9 +82,11 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
     opened: (id, socket) => of(id).forEach((each) => each.opened?.(id, socket)),
     beforeEffects: (step) => of(step.id).forEach((each) => each.beforeEffects?.(step)),
     beforeEffect: (id, effect) => of(id).forEach((each) => each.beforeEffect?.(id, effect)),
+    logged: (id, event) => files.get(id)?.logged(id, event),
     afterEffect: (id, effect) => of(id).forEach((each) => each.afterEffect?.(id, effect)),
     stopped: (id) => {
       processes.delete(id)
+      files.get(id)?.stopped()
       notifications.stopped(id)
       oldDisks.stopped(id)
     },

@@ -13,6 +13,7 @@ import type { Transaction } from '../../../../src/service/transaction.js'
 import { describeDatabaseDifferences } from '../../../world/database-differences.js'
 import type { Sides } from '../../../world/differences.js'
 import { describeDifferences } from '../../../world/differences.js'
+import { isSameValue } from '../../../world/equality.js'
 
 export interface Log {
   readonly zxid: Zxid
@@ -60,9 +61,9 @@ export class Logs {
   }
 }
 
-/** Compares the zxids and the encoded transactions. */
+/** Compares the zxids and the encoded transactions. V8 has aborted in the native `Buffer.compare` on this hot path. */
 export const isSameEntry = (one: Entry<Transaction>, other: Entry<Transaction>): boolean =>
-  Zxids.equals(one.zxid, other.zxid) && Buffer.compare(one.transaction.bytes, other.transaction.bytes) === 0
+  Zxids.equals(one.zxid, other.zxid) && isSameValue(one.transaction.bytes, other.transaction.bytes)
 
 /** Returns the log without its entries after `zxid`. */
 export const upTo = (log: Log, zxid: Zxid): Log => {
