@@ -99,8 +99,8 @@ module.exports = {
     only(
       'client-on-wire',
       '^src/client/(?!shell/|node/)',
-      ['^src/(core|service|wire)/'],
-      'The pure part of src/client may import src/core, src/service and src/wire only.',
+      ['^src/(core|text|service|wire)/'],
+      'The pure part of src/client may import src/core, src/text, src/service and src/wire only.',
     ),
     only(
       'configuration-on-wire',

@@ -90,7 +90,8 @@ const runOnce = async (
   try {
     client = await open(shutdown)
   } catch (error) {
-    return tolerate(error, undefined, shutdown, onRetry)
+    tolerate(error, undefined, shutdown, onRetry)
+    return
   }
   const run = new AbortController()
   const stop = (): void => run.abort(shutdown.reason)

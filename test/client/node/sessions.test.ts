@@ -122,7 +122,7 @@ it.each(Object.entries(interruptions))('reports any error after %s, and starts a
 
 const refusal = new ZooKeeperError('AUTHFAILED', 'refused')
 
-it.each<readonly [string, First, unknown, object]>([
+it.each<readonly [string, First, Error, object]>([
   ['an error after a release', (_, client) => client.lock('/').then((lock) => lock.release()), canceled, canceled],
   [
     "an error after a holder's own close",

@@ -1,7 +1,7 @@
 /** Compares TextMap with a Map, on texts around the length from which V8 stops hashing the characters. */
 import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
-import { TextMap, TextSet } from '../../src/service/text-map.js'
+import { TextMap, TextSet } from '../../src/text/text-map.js'
 import { SEED } from '../support/campaign.js'
 
 const MAX_HASHED_LENGTH = 16_383

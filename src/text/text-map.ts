@@ -2,7 +2,7 @@
  * A `Map` and a `Set` for text of any length, such as paths. V8 hashes a string of more than 16,383 characters by its
  * length alone, so its own tables would compare such a key with every other key of that length.
  *
- * These tables find a long text piece by piece, and keep the order of insertion. The server uses sorted-map.ts instead.
+ * These tables find a long text piece by piece, and keep the order of insertion. The server uses sorted maps instead.
  */
 
 const MAX_HASHED_LENGTH = 16_383
