@@ -15,6 +15,21 @@ it('accepts a valid history and reports a wrong read', () => {
   expect(renderText([{ subject: 'my run', verdict }])).toContain('OSC')
 })
 
+it.each([1, 300])('compares a wrong read with the last of %i acknowledged writes, and cites it', (count) => {
+  const write = (xid: number) => call('a', xid, { op: 'setData', path: '/a', data: `data-${xid}` }, {})
+  const events = [
+    ...call('a', 1, { op: 'create', path: '/a', data: 'first' }, { path: '/a' }),
+    ...call('b', 1, { op: 'getData', path: '/a' }, { data: 'first' }),
+    ...Array.from({ length: count }, (_, index) => write(index + 2)).flat(),
+    ...call('b', 2, { op: 'getData', path: '/a' }, { data: 'forged' }),
+  ]
+  const last = expect.stringContaining(`"data-${count + 1}"`) as unknown
+  expect(checkHistory(events)).toMatchObject({
+    what: last,
+    evidence: expect.arrayContaining([expect.objectContaining({ text: last })]) as unknown,
+  })
+})
+
 it('returns an inconclusive verdict with the line number for a malformed line', () => {
   expect(checkHistory([...lines, 'x'])).toMatchObject({
     kind: 'Inconclusive',

@@ -84,6 +84,7 @@ export const blameSync = (history: History, failed: HistoryOrder): Violation => 
 /**
  * Returns the mismatch with the fewest wrong fields. A wrong error hides the other fields, so it comes last. Among
  * equals, it prefers the state that has the most of the listed children, because the response shows that they exist.
+ * It then prefers the state with the most writes that were acknowledged before the call, which a user would expect.
  */
 const closestOf = (call: CompletedCall, mismatches: readonly Mismatch[]): Mismatch | undefined => {
   const distanceOf = ({ expected }: Mismatch): number => {
@@ -91,9 +92,15 @@ const closestOf = (call: CompletedCall, mismatches: readonly Mismatch[]): Mismat
     return differences.some(({ field }) => field === 'error') ? Number.MAX_SAFE_INTEGER : differences.length
   }
   const surplusOf = ({ expected }: Mismatch): number => compareChildren(expected, call.outcome.result).surplus.length
-  return mismatches.toSorted(
-    (one, other) => distanceOf(one) - distanceOf(other) || surplusOf(one) - surplusOf(other),
-  )[0]
+  const isEarlier = ({ call: write }: ModelStep): boolean =>
+    write !== undefined && isCompleted(write) && write.outcome.returned < call.invoked
+  const ranked = mismatches.map((each) => ({ each, acknowledged: stepsOf(each.trail).filter(isEarlier).length }))
+  return ranked.toSorted(
+    (one, other) =>
+      distanceOf(one.each) - distanceOf(other.each) ||
+      surplusOf(one.each) - surplusOf(other.each) ||
+      other.acknowledged - one.acknowledged,
+  )[0]?.each
 }
 
 const describeUnclaimed = ({ field, path, zxid, shownBy }: StatZxid): Violation => ({

@@ -52,9 +52,11 @@ export interface Mismatch {
   readonly expected: Result
   /** The changes that led to this result. */
   readonly trail: Trail
+  /** The number of completed calls that the search had ordered. */
+  readonly depth: number
 }
 
-/** The maximum number of mismatches that are kept per call. */
+/** The maximum number of mismatches that are kept per call: the first ones, and the deepest of the others. */
 const MAX_MISMATCHES = 200
 
 /** Returns the sequential model in the state before the history. */
@@ -167,8 +169,10 @@ const execute = (state: State, next: OrderedOperation, zxid: Zxids.Zxid): ModelS
     if (!matchesResult(result, response)) {
       state.failed = call
       const known = mismatches.get(call) ?? []
+      const depth = state.calls.size
+      if (known.length === MAX_MISMATCHES && depth > (known.at(-1)?.depth ?? 0)) known.pop()
       if (known.length < MAX_MISMATCHES && (known.length === 0 || known.at(-1)?.trail !== trail))
-        append(mismatches, call, { expected: result, trail })
+        append(mismatches, call, { expected: result, trail, depth })
       return undefined
     }
     mismatches.delete(call)
