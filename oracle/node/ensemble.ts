@@ -144,9 +144,13 @@ export class Ensemble {
     if (command.kind === 'advance') return this.advance(command.ms)
     if (command.kind === 'next') return this.next(command.count)
     if (command.kind === 'request') return command.action.op === 'getData' ? this.startReads() : this.submit()
+    if (command.kind === 'restart') return this.restart(command.server)
+    this.inject(command)
+  }
+
+  private inject(command: Command): void {
     if (command.kind === 'pause') return this.pause(command.server, command.ms)
     if (command.kind === 'repair') return this.resume(command.server)
-    if (command.kind === 'restart') return this.restart(command.server)
     const machine = 'server' in command ? this.machines.get(command.server) : undefined
     if (command.kind === 'crashAtWrite') {
       if (machine !== undefined) machine.writesUntilCrash = command.write
@@ -236,10 +240,14 @@ export class Ensemble {
   }
 
   /** Submits a different value to each server, because the simulator does not know which servers lead. */
-  async submit(isDone = (): boolean => false): Promise<void> {
-    for (const id of this.servers)
+  async submit(isDone = (): boolean => false, servers = this.servers): Promise<void> {
+    for (const id of servers)
       if (this.isAwake(id) && !isDone()) await this.step(id, { type: 'submit', value: this.values.submit() })
     await this.read(this.servers)
+  }
+
+  hasReaders(): boolean {
+    return this.readers !== undefined
   }
 
   private startReads(): Promise<void> {

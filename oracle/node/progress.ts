@@ -32,6 +32,8 @@ export const awaitMilestone = async (
   // Once the program has shown that it waits for new servers, another long wait for them would show nothing.
   const isExcused = ensemble.firstStart === 'HasStalled' && needsNewServer(ensemble)
   const isRequired = majority.length > 0 && ensemble.isHealthy(majority) && !isExcused
+  // A read may wait for the pending values of its server, so a value for a deposed leader could hide a stale read.
+  const targets = ensemble.hasReaders() && majority.length > 0 ? majority : ensemble.servers
   const hasProgressed = values.watchProgress()
   const stalled = () => (majority.length > 0 ? majority : ensemble.servers).filter((id) => !hasProgressed(id))
   const target = ensemble.countOf(milestone, server) + count
@@ -55,7 +57,7 @@ export const awaitMilestone = async (
       else ensemble.report({ clause: 'LIVENESS', what: describeStall(ensemble, majority, stalled(), limitMs) })
       return
     }
-    await ensemble.submit(isReached)
+    await ensemble.submit(isReached, targets)
     if (hasNewDiskStep()) denseSinceMs = ensemble.lastDiskStepMs
     const pauseMs = Math.min((clock.nowMs() - denseSinceMs) * GROWTH, limitMs / 5, (limitMs - waitedMs) / 2)
     await ensemble.advance(Math.floor(pauseMs), () => isReached() || hasNewDiskStep())

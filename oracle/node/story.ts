@@ -32,7 +32,7 @@ export const storyOf = (entries: Entries, headline: string): ReadonlySet<Entry> 
   ]
   const last = entries.slice(-1)
   const ofServers = steps.filter(({ server }) => servers.includes(server))
-  const claims = last.flatMap((entry) => (entry.kind === 'step' ? claimsBefore(entry, allSteps) : []))
+  const claims = claimsIn(headline, allSteps)
   const ranking =
     values.length === 0
       ? [
@@ -94,17 +94,14 @@ const beforeLatestOrigin = (values: readonly string[], steps: readonly StepEntry
 const firstDeliveryOf = (value: string, steps: readonly StepEntry[]): Entries =>
   steps.filter(({ actions }) => actions.flatMap(deliveredBy).includes(value)).slice(0, 1)
 
-/** Returns the steps that lead the same term as this one, or that begin a read which it answers. */
-const claimsBefore = ({ actions }: StepEntry, steps: readonly StepEntry[]): Entries =>
-  actions.flatMap((claim) => {
-    if (claim.type === 'result') return steps.filter(({ event }) => event.type === 'read' && event.id === claim.id)
-    if (claim.type !== 'lead') return []
-    return lastPerServer(
-      steps
-        .filter((step) => step.actions.some((each) => each.type === 'lead' && each.term === claim.term))
-        .toReversed(),
-    )
-  })
+/** Returns the step that begins the read in the headline, or those in which servers first lead the term in it. */
+const claimsIn = (headline: string, steps: readonly StepEntry[]): Entries => {
+  const [read, term] = [/read (\d+)/, /term (\d+)/].map((pattern) => Number(pattern.exec(headline)?.[1]))
+  const isNamed = ({ event, actions }: StepEntry): boolean =>
+    (event.type === 'read' && event.id === read) ||
+    actions.some((action) => action.type === 'lead' && action.term === term)
+  return lastPerServer(steps.filter(isNamed).toReversed())
+}
 
 /** Returns the value's origin, its broadcasts, its outcome for the client and its first delivery. */
 const turningPointsOf = (value: string, steps: readonly StepEntry[]): Entries => [

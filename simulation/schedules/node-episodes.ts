@@ -7,7 +7,7 @@
 import * as fc from 'fast-check'
 import { between } from './combinators.js'
 import type { Steps } from './episodes.js'
-import { crash, either, heal, isolate, maybe, repeat, restart, using, wait, waitOneOf } from './episodes.js'
+import { crash, either, heal, isolate, maybe, repeat, restart, slowDisk, using, wait, waitOneOf } from './episodes.js'
 import type { Groups, NodeFeature } from './node-steps.js'
 import { anyCrash, briefly, commit, connectAllBut, disorder, dropMessages, events } from './node-steps.js'
 import { hold, load, oneOf, propose, rarely, reboot, resumeDisk, roundTrip, stallDisk } from './node-steps.js'
@@ -17,17 +17,17 @@ import type { ServerId } from '../../src/core/configuration.js'
 
 /** Picks one episode. Those that need a feature occur only if the program has declared it. */
 export const nodeEpisode = (groups: Groups, features: readonly NodeFeature[]): Steps => {
-  const reads = features.includes('reads') ? startReads : []
-  const hasDisorder = features.some((name) => name !== 'reads')
+  const hasReads = features.includes('reads')
+  const withReads = [elect(groups), hasReads ? startReads : []]
   return oneOf(
-    [5, splitVote(groups)],
+    [7, splitVote(groups)],
     [2, lateVote(groups)],
     [2, turmoil(groups)],
-    [3, [elect(groups), reads, deposedLeader(groups)]],
-    [1, [elect(groups), reads, suddenRival(groups)]],
-    [3, [elect(groups), reads, uninformedSuccessor(groups)]],
-    [features.includes('reads') ? 1 : 0, [elect(groups), reads, pausedLeader(groups)]],
-    [hasDisorder ? 3 : 0, [elect(groups), overtakenMessages(groups)]],
+    [hasReads ? 4 : 1, [withReads, deposedLeader(groups)]],
+    [hasReads ? 2 : 1, [withReads, uninformedSuccessor(groups)]],
+    [hasReads ? 3 : 0, [withReads, suddenRival(groups)]],
+    [hasReads ? 1 : 0, [withReads, pausedLeader(groups)]],
+    [features.some((name) => name !== 'reads') ? 3 : 0, [elect(groups), overtakenMessages(groups)]],
   )
 }
 
@@ -74,6 +74,8 @@ const splitVote = (groups: Groups): Steps => {
     [4, [left.map(resumeDisk), wait(20, 60), rarely(propose), rarely(forget)]],
     // The first candidate does not know yet that it has won, so no log has changed.
     [3, [hold(pivots, left), left.map(resumeDisk), wait(25), maybe(forget)]],
+    // The second request arrives while the pivots store their answer to the first.
+    [2, [pivots.map((each) => slowDisk(each, 10)), left.map(resumeDisk), wait(1, 60), rarely(forget)]],
     // The winner loses its majority, and then gets the request itself.
     [1, [left.map(resumeDisk), wait(25), left.map(isolate), waitOneOf(300, 600), connectAllBut(pivots)]],
     // The requests of the candidates cross.
@@ -122,10 +124,11 @@ const deposedLeader = ({ left, right, pivots }: Groups): Steps => {
   return [maybe(heartbeat), oneOf([3, lastWords], [1, []]), left.map(isolate), maybe(load), commit, comeback, roundTrip]
 }
 
-/** A rival has timed out long ago, and wins within a few round trips of the leader's last heartbeat. */
+/** A rival has timed out long ago, and asks for votes while the leader's lease may still run. */
 const suddenRival = ({ left, right, pivots }: Groups): Steps => [
   [heartbeat, right.map(isolate), right.map(stallDisk), waitOneOf(600, 1000)],
-  [heal, separate(left, [...right, ...pivots]), maybe(pivots.map(reboot)), wait(10), right.map(resumeDisk), commit],
+  [heal, separate(left, [...right, ...pivots]), maybe(pivots.map(reboot))],
+  [oneOf([2, wait(10)], [1, wait(100, 500)]), right.map(resumeDisk), commit],
 ]
 
 /** The leader fails just after a commit that no follower knows of. The successor's only follower lacks that value. */

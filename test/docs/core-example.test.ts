@@ -68,7 +68,8 @@ describe('under faults', { tags: 'gate' }, () => {
     [3, sized(50, STAGES[STAGE.everything].schedules)],
     [5, sized(10, 300)],
   ])('keeps %i servers consistent and live for %i schedules', async (servers, cases) => {
-    const classify = cover({ recoveredFromCompaction: 15, snap: 40, trunc: 3, lostRecords: 15, changedLeader: 40 })
+    // A third of the schedules are short episodes, which aim at none of these.
+    const classify = cover({ recoveredFromCompaction: 10, snap: 27, trunc: 2, lostRecords: 10, changedLeader: 27 })
     const verdict = await fuzz(load(EXAMPLE), servers, cases, ({ entries }) => {
       const steps = entries.filter((entry) => entry.kind === 'step')
       const actions = steps.flatMap((step) => step.actions)

@@ -1,11 +1,13 @@
 /**
- * Subtle bugs for docs/examples/library/raft.cjs. A link leads to a report of the same mistake in a real library, and the
+ * Subtle bugs for docs/examples/library/raft.cjs. A link leads to a report of such a mistake in a real library, and the
  * edits recreate it in our example.
  */
 
 export interface LibraryBug {
   readonly title: string
   readonly source?: string
+  /** The search finds it within a few schedules, so the gate includes it. */
+  readonly isQuick?: true
   /** Pairs of a text that occurs once in the example, and its replacement. */
   readonly edits: readonly (readonly [correct: string, wrong: string])[]
 }
@@ -15,6 +17,12 @@ const IS_SAME_TERM = 'if (this.ballot.term === term) await onResponse'
 const CONFIRMS = 'await this.confirmLeadership()'
 const COMMITS = 'if (this.isMajority(copies)) this.commitUpTo(log.length)'
 const STORES_VOTE = "await this.save('ballot', { ...this.ballot, vote: from })"
+
+/** A harmless change that some bugs need. */
+export const SMALL_BATCHES: LibraryBug['edits'] = [
+  ['entries: log.slice(next), commit', 'entries: log.slice(next, next + 2), commit'],
+  ['Math.max(follower.match, log.length)', 'Math.max(follower.match, next + message.entries.length)'],
+]
 
 export const LIBRARY_BUGS: readonly LibraryBug[] = [
   {
@@ -51,22 +59,19 @@ export const LIBRARY_BUGS: readonly LibraryBug[] = [
   },
   {
     title: 'counts a vote from its previous election',
+    isQuick: true,
     source: 'https://github.com/andreev-io/little-raft/issues/44',
     edits: [[IS_SAME_TERM, "if (this.ballot.term === term || message.type === 'vote') await onResponse"]],
   },
   {
     title: 'replaces its tail without looking for a conflict',
-    source: 'https://github.com/lerna-stack/akka-entity-replication/issues/152',
+    source: 'https://github.com/ktoso/akka-raft/issues/66',
     edits: [['entries.some(({ term }, offset) => this.termAt(after + offset + 1) !== term)', 'entries.length > 0']],
   },
   {
     title: 'commits its own stale tail on a heartbeat',
     source: 'https://github.com/atomix/copycat/issues/265',
-    edits: [
-      ['entries: log.slice(next), commit', 'entries: log.slice(next, next + 2), commit'],
-      ['Math.max(follower.match, log.length)', 'Math.max(follower.match, next + message.entries.length)'],
-      ['Math.min(commit, after + entries.length)', 'Math.min(commit, this.log.length)'],
-    ],
+    edits: [...SMALL_BATCHES, ['Math.min(commit, after + entries.length)', 'Math.min(commit, this.log.length)']],
   },
   {
     title: "takes the length of a follower's log for its match",
@@ -84,16 +89,16 @@ export const LIBRARY_BUGS: readonly LibraryBug[] = [
     title: 'commits an entry of an earlier term by counting its copies',
     source: 'https://github.com/async-raft/async-raft/issues/108',
     edits: [
-      ['entries: log.slice(next), commit', 'entries: log.slice(next, next + 2), commit'],
-      ['Math.max(follower.match, log.length)', 'Math.max(follower.match, next + message.entries.length)'],
+      ...SMALL_BATCHES,
       ['match >= log.length', 'match >= follower.match'],
       [COMMITS, 'if (this.isMajority(copies)) this.commitUpTo(follower.match)'],
     ],
   },
   {
     title: 'reads before it has committed an entry of its term',
+    isQuick: true,
     source: 'https://github.com/etcd-io/etcd/issues/7331',
-    edits: [[`const { length } = this.log\n    ${CONFIRMS}`, `const length = this.commit\n${CONFIRMS}`]],
+    edits: [['Math.max(this.commit, this.inherited + 1)', 'this.commit']],
   },
   {
     title: 'reads without contacting a majority',
@@ -118,6 +123,7 @@ export const LIBRARY_BUGS: readonly LibraryBug[] = [
   },
   {
     title: 'refuses its pending values when it is deposed',
+    isQuick: true,
     source: 'https://github.com/vesoft-inc/nebula/pull/3880',
     edits: [
       [
@@ -131,6 +137,8 @@ export const LIBRARY_BUGS: readonly LibraryBug[] = [
   },
   {
     title: 'acknowledges a value when any entry at its index is committed',
+    source: 'https://github.com/lerna-stack/akka-entity-replication/issues/156',
+    isQuick: true,
     edits: [['this.termAt(entry.length) !== entry.term', 'false']],
   },
 ]

@@ -6,19 +6,24 @@ import { expect, it } from 'vitest'
 import { makeNodeCampaign } from '../../oracle/node/campaign.js'
 import type { Adapter } from '../../oracle/index.js'
 import { nodeFaults } from '../../simulation/schedules/nodes.js'
-import { STAGE } from '../../simulation/schedules/stages.js'
+import { STAGE, STAGES } from '../../simulation/schedules/stages.js'
 import { nodesOf } from '../oracle/runners/library/programs.js'
 import { sized } from '../support/campaign.js'
+import type { LibraryBug } from './library-bugs.js'
+import { leaseEdits, LIBRARY_BUGS, SMALL_BATCHES } from './library-bugs.js'
 
 const read = (path: string): string => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8')
 const [ADAPTER, RAFT] = [read('examples/library/adapter.mjs'), read('examples/library/raft.cjs')]
 const CALL = ADAPTER.slice(ADAPTER.indexOf('runLibrary('))
 
-const changed = (correct: string, wrong: string): string => {
-  const parts = RAFT.split(correct)
-  expect(parts).toHaveLength(2)
-  return parts.join(wrong)
-}
+const edited = (edits: LibraryBug['edits']): string =>
+  edits.reduce((source, [correct, wrong]) => {
+    const parts = source.split(correct)
+    expect(parts).toHaveLength(2)
+    return parts.join(wrong)
+  }, RAFT)
+
+const changed = (correct: string, wrong: string): string => edited([[correct, wrong]])
 
 /** Returns the example's adapter, which finds this source in place of raft.cjs. */
 const load = (source: string): Adapter => {
@@ -46,6 +51,7 @@ it('is the adapter that the manual shows', () => {
 
 it.each([
   ['as it is', RAFT],
+  ['with a correct lease and small batches', edited([...leaseEdits('Date.now() < this.leaseMs'), ...SMALL_BATCHES])],
   [
     'with a pause before each write',
     changed(
@@ -63,3 +69,8 @@ it.each([
 ])('reports a library that %s', { tags: 'gate' }, async (_, clause, source) => {
   expect(await fuzz(source, 100)).toBe(clause)
 })
+
+for (const { title, edits, isQuick = false } of LIBRARY_BUGS)
+  it(`reports a library that ${title}`, { tags: isQuick ? 'gate' : 'full' }, async () => {
+    expect(await fuzz(edited(edits), STAGES[STAGE.everything].schedules)).not.toMatch(/held|UNKNOWN|NODE-FAILED/)
+  })

@@ -36,8 +36,8 @@ class Raft extends EventEmitter {
   /** Resolves once this server has applied all values that were committed before the call. Rejects unless it leads. */
   async read() {
     if (this.role !== 'leader') throw refusal('not the leader')
-    // A new leader does not know yet which of its entries are committed, so the read waits for all of them.
-    const { length } = this.log
+    // A new leader knows what is committed only once it has committed an entry of its own term.
+    const length = Math.max(this.commit, this.inherited + 1)
     await this.confirmLeadership()
     await this.whenCommitted(length)
   }
@@ -121,6 +121,7 @@ class Raft extends EventEmitter {
       this.ask(peer, { type: 'vote', from: this.id, length, lastTerm: this.termAt(length) }, async (isGranted) => {
         if (!isGranted || this.role !== 'candidate' || !this.isMajority(++votes)) return
         this.role = 'leader'
+        this.inherited = length
         this.emit('lead', this.ballot.term)
         this.followers = new Map(this.peers.map((id) => [id, { next: length, match: 0 }]))
         await this.append(null)

@@ -153,6 +153,7 @@ describe('a Raft that reports only deliveries', () => {
     expect(code, output).toBe(0)
     expect(output).toMatch(/^not checked:.*LOCAL-PRIMARY-ORDER/m)
     expect(output).toMatch(/"notChecked": \[[^\]]*"PRIMARY-INTEGRITY"/)
+    expect(output).toMatch(/"leftOut": \{\s+"checks": \[[^\]]*"CLIENT-READ"[^}]*"message reordering"/)
     expect(output).toMatch(/"boundaries": \{\s+"seen": [1-9]/)
   })
 

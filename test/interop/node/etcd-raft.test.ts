@@ -26,6 +26,7 @@ describe("the adapter for etcd's Raft", { tags: 'full' }, () => {
   it('passes', async () => {
     const { code, output } = await fuzz(source)
     expect(code, output).toBe(0)
+    expect(output).not.toMatch(/^not checked/m)
   })
 
   it.each([
@@ -40,6 +41,6 @@ describe("the adapter for etcd's Raft", { tags: 'full' }, () => {
     expect(source.split(correct)).toHaveLength(2)
     const { code, output } = await fuzz(source.replace(correct, wrong), '--shrink', '1ms')
     expect(code, output).toBe(1)
-    expect(output).toMatch(/^violated: (?:AGREEMENT|DURABILITY|UNIQUE-PRIMARY|PRIMARY-INTEGRITY)$/m)
+    expect(output).toMatch(/^violated: (?:AGREEMENT|DURABILITY|UNIQUE-LEADER|UNIQUE-PRIMARY|PRIMARY-INTEGRITY)$/m)
   })
 })

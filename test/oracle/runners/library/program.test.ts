@@ -6,6 +6,7 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { scheduler, setTimeout as sleep } from 'node:timers/promises'
+import { inspect, isDeepStrictEqual } from 'node:util'
 import { gzip, gzipSync } from 'node:zlib'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { NodeAction } from '../../../../oracle/node/protocol.js'
@@ -109,11 +110,25 @@ describe('a crash', () => {
     await expect(program(start())).rejects.toBe(error)
   })
 
-  it('does not follow the refusal of a value', async () => {
+  it('does not follow a failed submission, whose outcome is unknown', async () => {
     const program = launch(({ onSubmit }) => onSubmit(() => Promise.reject(new Error('not the leader'))))
     await program(start())
     expect(await program({ type: 'submit', value: 'v1', now: 1 })).toEqual([])
   })
+})
+
+it.each([
+  [2, [{ type: 'result', id: 7, count: 2 }]],
+  [undefined, []],
+  [new Error('not the leader'), []],
+  [['v1'], [{ type: 'inconclusive' }]],
+  [-1, [{ type: 'inconclusive' }]],
+])('answers a read whose handler gives %o with %j', async (outcome, actions) => {
+  // An adapter in JavaScript can return anything.
+  const handler = () => (outcome instanceof Error ? Promise.reject(outcome) : (outcome as number))
+  const program = launch(({ onRead }) => onRead(handler))
+  expect(await program(start())).toEqual([{ type: 'declare', features: ['reads'] }])
+  expect(await program({ type: 'read', id: 7, now: 1 })).toMatchObject(actions)
 })
 
 describe('the disk', () => {
@@ -149,10 +164,13 @@ describe('the disk', () => {
       ...[undefined, null, NaN, -Infinity, 2 ** 60, 2n ** 70n, 'text', { $: 'Date', id: undefined }],
       ...[Buffer.of(0, 255), Uint8Array.of(128), new Date(5), new Map([[1, new Set([2n])]])],
       Object.assign(new Error('why'), { name: 'Refusal', code: 7 }),
+      ...[-0, Uint8Array.of(1, 2).buffer, new DataView(Uint8Array.of(1, 2, 3).buffer, 1), /a+/gu, new URL('zab:x')],
+      ...[BigUint64Array.of(1n), Float64Array.of(1.5, 2).subarray(1), Uint8ClampedArray.of(9), Object(3n) as unknown],
+      new AggregateError([new TypeError('inner', { cause: 1 })], 'outer'),
     ]
     const writer = launch(({ disk }) => {
       const list = [1]
-      void disk.setAll({ value, list, gone: 1, url: new URL('zab:x') })
+      void disk.setAll({ value, list, gone: 1, own: { toJSON: () => 'text' } })
       void disk.set('gone', undefined)
       list.push(2)
     })
@@ -162,7 +180,27 @@ describe('the disk', () => {
     await launch(({ blockingDisk: disk }) => (found = disk.keys().map((key) => [key, disk.get(key)])))(
       start(written(actions)),
     )
-    expect(found).toEqual(Object.entries({ list: [1], url: 'zab:x', value }))
+    expect(
+      isDeepStrictEqual(found, Object.entries({ list: [1], own: 'text', value })),
+      inspect(found, { depth: 5 }),
+    ).toBe(true)
+  })
+
+  const circular: unknown[] = []
+  circular.push(circular)
+
+  it.each([
+    ['Promise', Promise.resolve()],
+    ['WeakMap', { inner: new WeakMap() }],
+    ['SharedArrayBuffer', new SharedArrayBuffer(1)],
+    ['URLSearchParams', new URLSearchParams('a=b')],
+    ['Symbol', [Symbol('name')]],
+    ['Function', () => 1],
+    ['itself', circular],
+  ])('gives no verdict on a value that it cannot copy, and names it: %s', async (name, value) => {
+    const reason = expect.stringContaining(name) as unknown
+    expect(await launch(({ disk }) => disk.set('a', value))(start())).toEqual([{ type: 'inconclusive', reason }])
+    expect(await launch(({ send }) => send(2, value))(start())).toEqual([{ type: 'inconclusive', reason }])
   })
 })
 
@@ -186,6 +224,19 @@ describe('the network', () => {
 
   it('begins a request with its value, which a brief report then shows', async () => {
     expect(JSON.stringify(sent(await launch(asking)(start())))).toMatch(/^\[\{"value":"question"/)
+  })
+
+  it('does not take a stray response to a crashed process for that to a new request', async () => {
+    const caller = launch((server) => {
+      server.declare('reordering')
+      return asking(server)
+    })
+    const callee = launch(({ onMessage }) => onMessage(() => 'answer'))
+    await callee(start())
+    const [old] = sent(await callee(receive(sent(await caller(start([], 100)))[0])))
+    const [current] = sent(await callee(receive(sent(await caller(start([], 200)))[0])))
+    expect(delivered(await caller(receive(old)))).toEqual([])
+    expect(delivered(await caller(receive(current)))).toEqual(['answer'])
   })
 
   it('rejects a request after a reset or a timeout', async () => {
