@@ -9,8 +9,8 @@ import { flood } from '../clients/silent-connections.js'
 /** The counts differ while a connection opens or closes, and while a snapshot is written. Only a leak lasts this long. */
 const LIMIT_MS = 120_000
 
-/** An idle server has only its periodic tasks and a few timeouts, whatever it has been through. */
-const MAX_TIMERS = 16
+/** An idle server has only its periodic tasks and its attempts to reach peers, whatever it has been through. */
+const MAX_TIMERS = { own: 10, perMember: 2 }
 
 /** Waits until the counts of each server agree with its machine, and reports a server whose counts do not. */
 export const checkCounters = async (
@@ -48,6 +48,7 @@ const findMismatch = (server: Server, idle: readonly Server[]): string | undefin
   const used = Object.entries(buffers).find(([, bytes]) => bytes !== 0)
   const unsynced = learners.find(({ synced }) => !synced)
   const timers = loop.expiriesOf(process).length
+  const maxTimers = MAX_TIMERS.own + MAX_TIMERS.perMember * state.peer.configuration.committed.members.length
   const ended = sockets.find(({ hasEnded }) => hasEnded)
   return (
     (ended && `keeps a connection on port ${ended.port} that its peer has closed`) ??
@@ -56,7 +57,7 @@ const findMismatch = (server: Server, idle: readonly Server[]): string | undefin
     compare('quorum', state.service.kind === 'Leader' ? learnerConnections.length : 1) ??
     (used && `counts ${used[1]} bytes for ${used[0]}`) ??
     (unsynced && `counts server ${unsynced.server} as not synchronized`) ??
-    (timers > MAX_TIMERS ? `has ${timers} timers` : undefined) ??
+    (timers > maxTimers ? `has ${timers} timers` : undefined) ??
     server.describeOpenFiles()
   )
 }

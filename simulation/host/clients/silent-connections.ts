@@ -19,8 +19,8 @@ const LIMIT_MS = 11_000
 /** A server closes a connection as soon as it has read a complete greeting. This time allows for a slow network. */
 const COMPLETE_LIMIT_MS = 1500
 
-/** Greetings after which a server must wait for more bytes. */
-const UNFINISHED = [Buffer.alloc(0), Buffer.alloc(3)] as const
+/** Greetings after which a server may wait. The last is a truncated session request, which a full backlog holds back. */
+const UNFINISHED = [Buffer.alloc(0), Buffer.alloc(3), Buffer.from('0000000100', 'hex')] as const
 const GARBAGE = Buffer.alloc(64, 0xfe)
 
 const bytesOf = (packet: Packet, self: ServerId): Uint8Array => {
@@ -31,8 +31,8 @@ const bytesOf = (packet: Packet, self: ServerId): Uint8Array => {
 
 /** For each port, greetings that the server with this id must refuse, or answer and close. */
 const COMPLETE: Readonly<Record<string, (id: ServerId) => readonly Uint8Array[]>> = {
-  // A truncated session request, the length of one that is too large, a four-letter word, and telnet's interrupt.
-  client: () => ['0000000100', '000f0000', '73727672', 'fff4fffd'].map((hex) => Buffer.from(hex, 'hex')),
+  // The length of a session request that is too large, a four-letter word, and telnet's interrupt.
+  client: () => ['000f0000', '73727672', 'fff4fffd'].map((hex) => Buffer.from(hex, 'hex')),
   quorum: (id) => [
     bytesOf({ type: 'ACK', zxid: ZERO }, id),
     bytesOf({ type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch: 0, configurationVersion: ZERO }, id),

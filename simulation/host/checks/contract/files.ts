@@ -113,10 +113,11 @@ export class FileCheck implements HostHooks {
     const { logs, report } = this.context
     const applied = after.database.lastProcessed
     const isSaved = effects.some(({ kind }) => kind === 'SaveSnapshot')
-    if (!isSaved && Zxids.equals(applied, before.database.lastProcessed)) return
     const installed = core.flatMap((each) => each.effects).findLast((effect) => effect.kind === 'InstallSnapshot')
-    const [since, log] = [installed?.zxid ?? life.snapshot, logs.endingAt(applied)]
+    const since = installed?.zxid ?? life.snapshot
     life.snapshot = isSaved ? applied : since
+    const hasApplied = installed === undefined && !Zxids.equals(applied, before.database.lastProcessed)
+    const log = isSaved || hasApplied ? logs.endingAt(applied) : undefined
     if (since === undefined || log === undefined) return
     const entries = entriesAfter(log, since)
     const bytes = entries.reduce((sum, { transaction }) => sum + transaction.bytes.length, 0)
