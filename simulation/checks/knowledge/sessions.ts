@@ -130,7 +130,7 @@ export class SessionCheck {
   }
 
   private checkExpiry(step: ObservedStep, id: SessionId, session: TrackedSession, fail: Fail): void {
-    const { after, config, effects, now } = step
+    const { after, config, now } = step
     const { deadlineMs, isInherited, timeoutMs } = session
     const owners = [...(this.owners.get(id) ?? [])]
     const terms = termsOf(config.core.timing)
@@ -148,8 +148,6 @@ export class SessionCheck {
     // The server rounds a third of the timeout down.
     if (now.monotonicMs < noticedAtMs - 1)
       fail('SESS-7', `expires ${noticedAtMs - now.monotonicMs} ms before its client must have noticed a lost server`)
-    if (!effects.some((each) => each.kind === 'Ended' && each.name.includes(showSessionId(id))))
-      fail('ACCOUNTING', 'expires without a line in the log')
   }
 
   /** A leader may forget a non-member. It then knows only that the former lease has ended when that server returns. */

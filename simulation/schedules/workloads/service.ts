@@ -115,6 +115,8 @@ const restrictedNode: Episode = ({ server, client, otherClient }) =>
       { op: 'create', path },
       { op: 'create', path: `${path}/c` },
       { op: 'setACL', path, acl },
+      // The two nodes must share their ACL in memory.
+      { op: 'create', path: `${path}-twin`, acl },
     ]
     const logIn = (sender: number, value: number): Steps => request(sender, { op: 'auth', value })
     const watch = objects({ path, watch: true }, { op: fc.constantFrom('exists', 'getData', 'getChildren') })
