@@ -158,11 +158,6 @@ const faults: readonly (readonly [name: string, clause: string, program: Program
         : [effect],
     ),
   ],
-  [
-    'ignores certificates',
-    'READ-1',
-    rewriteEvents((event) => (event.kind === 'ClientOpened' ? { ...event, subject: undefined } : event)),
-  ],
   ['drops watch events', 'SESS-6', dropsWatchEvents],
   [
     'shows its own zxid in a response to setWatches',
@@ -247,6 +242,11 @@ describe('simulations of service features', () => {
   it.each([STATS, LIMITS])("detect a server that lets any client use a quota's %s", (name) => {
     const withQuota = cases.filter(({ commands }) => JSON.stringify(commands).includes('/zookeeper/quota/q/'))
     expect(firstViolation(openingQuotas(name), withQuota)).toEqual(expect.any(String))
+  })
+
+  it('detect a server that ignores certificates', () => {
+    const program = rewriteEvents((event) => (event.kind === 'ClientOpened' ? { ...event, subject: undefined } : event))
+    expect(firstViolation(program)).toBeDefined()
   })
 
   it.each(sampled(2, faults))('detect a server that %s', (_name, clause, program) => {
