@@ -18,7 +18,7 @@ const MAX_PROMISES = 1000 * PERIOD
 /** Consecutive pauses grow by this factor. A hundred of them reach a run's limit, while a few take milliseconds. */
 const GROWTH = 1.12
 
-/** Runs `work`, which must be on simulated time. Calls `onBrake` before each pause. */
+/** Runs `work`, which must be on simulated time. Calls `onBrake` while a loop keeps failing. */
 export const braking = async <A>(
   time: Time,
   scheduler: Scheduler,
@@ -39,7 +39,8 @@ export const braking = async <A>(
     if (!isFailing && turn.count < MAX_PROMISES) return
     const ms = isFailing && time.nowMs() <= pause.untilMs ? pause.ms * GROWTH : 1
     pause = { ms, untilMs: time.nowMs() + Math.ceil(ms) }
-    onBrake()
+    // A single pause may follow a batch of cancelled requests, which is no loop.
+    if (ms > 1) onBrake()
     turn.gate = new Promise((resolve) => scheduler.setTimer(ms, resolve))
   }
   const hook = createHook({ init }).enable()
