@@ -45,7 +45,7 @@ export interface HostRun {
  * Runs the commands and the final phase, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
  * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks.
- *   `contract` omits only the check of senders, for a test that forges packets.
+ *   `contract` omits only the checks of senders and of knowledge, for example for a test that forges packets.
  * @param injected the operator's procedures that have an injected bug
  */
 export const runHostSchedule = async (
