@@ -5,8 +5,7 @@
  * between blocks, lines that are commented out, and the white space around lines.
  */
 export const pemBlocksIn = (ending: string, text: string): readonly string[] =>
-  text
-    .replaceAll(/^[ \t]*[#;].*/gm, '')
+  withoutComments(text)
     .split(BEGIN)
     .slice(1)
     .flatMap((part) => {
@@ -18,5 +17,8 @@ export const pemBlocksIn = (ending: string, text: string): readonly string[] =>
       const plain = body.includes('Proc-Type:') ? body : body.replaceAll(/\n+/g, '\n')
       return label.endsWith(ending) ? `${BEGIN}${plain}${end}\n` : []
     })
+
+/** Empties the lines that are commented out. */
+export const withoutComments = (text: string): string => text.replaceAll(/^[ \t]*[#;].*/gm, '')
 
 export const BEGIN = '-----BEGIN '

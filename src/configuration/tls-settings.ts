@@ -1,6 +1,7 @@
 /** TLS settings from zoo.cfg, for either client connections (`ssl.*`) or peer connections (`ssl.quorum.*`). */
 import type { ServerId } from '../core/configuration.js'
 import type { Secret } from '../service/secret.js'
+import type { Revocations } from './revocations.js'
 
 export interface TlsSettings {
   /** The prefix of these settings in zoo.cfg. */
@@ -57,6 +58,17 @@ export interface TlsCredentials {
   readonly ciphers?: string
   readonly honorCipherOrder?: boolean
   readonly secureOptions?: number
+  /** Present if there are any. Node ignores this field. */
+  readonly revocations?: StoredRevocations
+}
+
+/** The revocations of `zab init --revoke`. */
+export interface StoredRevocations {
+  readonly trustStore: string
+  /** Those in that file. */
+  readonly listed: Revocations
+  /** Those that the server has ever loaded from it. */
+  readonly remembered: Revocations
 }
 
 /** The loaded content of a key store and a trust store. */

@@ -1,5 +1,6 @@
 /** Hides the difference between plaintext and TLS. A port receives a socket once it is ready for its data. */
 import type { Expiry } from '../admin/view.js'
+import type { Revocations } from '../configuration/revocations.js'
 import type { ServerCertificate } from '../server/peers/admission.js'
 import type { Dial, Socket } from './socket.js'
 
@@ -42,6 +43,8 @@ export interface Transports {
   readonly admin: Pick<Transport, 'accept'>
   /** Returns the expiry times of all certificates in use, without duplicates. */
   readonly expiries: () => readonly Expiry[]
+  /** Returns the revocations in force, or undefined without TLS. */
+  readonly revocations: () => Revocations | undefined
   readonly stop: () => void
 }
 
@@ -49,5 +52,5 @@ export interface Transports {
 export const plaintextTransports = (dial: Dial): Transports => {
   const plain = plaintextOver(dial)
   const ports = { servers: plain, clients: plain, secureClients: plain, admin: plain }
-  return { ...ports, expiries: () => [], stop: () => undefined }
+  return { ...ports, expiries: () => [], revocations: () => undefined, stop: () => undefined }
 }

@@ -53,6 +53,7 @@ export const REASONS = {
   output_failed: fault('this server could not produce its output'),
   tls_failed: fault('the TLS handshake failed'),
   certificate_of_non_member: fault('the certificate belongs to a server that was removed, or is not added yet'),
+  certificate_revoked: fault('the certificate is revoked'),
   handshake_timeout: timeout('the handshake did not finish in time'),
   handshake_backlog: fault('the TLS handshake did not start in time, because too many clients connect at once'),
   too_many_handshakes: limit('too many connections have not finished their handshake'),

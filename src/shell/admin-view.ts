@@ -8,6 +8,7 @@ import { renderConfigurationText } from '../service/configuration/text.js'
 import { sessionKeysOf, showKeyIds } from '../service/session-key.js'
 import { countMembers } from '../admin/ensemble.js'
 import type { AdminView, DiskMetrics, LearnerView, ProtocolMetrics } from '../admin/view.js'
+import { REVOKED_KEY, type Revocations, showRevocations } from '../configuration/revocations.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import type { Host } from '../host/host.js'
 import type { ClientPort } from '../transport/client-port.js'
@@ -31,11 +32,12 @@ export interface AdminSources extends Pick<AdminView, 'lines' | 'misfits' | 'obs
   readonly learners: readonly LearnerView[]
   readonly failoverPaths: AdminView['failoverPaths']
   readonly expiries: AdminView['expiries']
+  readonly revocations: Revocations | undefined
 }
 
 /** Returns the server's current state and statistics for admin commands. */
 export const adminViewOf = (sources: AdminSources): AdminView => {
-  const { clients, configuration, server } = sources
+  const { clients, configuration, revocations, server } = sources
   const { extras, machine } = sources.host
   const { committed } = server.peer.configuration
   const disk = diskMetricsOf(sources)
@@ -72,7 +74,7 @@ export const adminViewOf = (sources: AdminSources): AdminView => {
       configuration: committed,
       clientAddress: configuration.clientAddress,
       initialConfiguration: () => configuration.effectiveZooCfg,
-      sharedSettings: configuration.shared,
+      sharedSettings: { ...configuration.shared, ...(revocations && { [REVOKED_KEY]: showRevocations(revocations) }) },
     },
     configuration: configurationLines(configuration, committed, disk),
     membership: configuration.standalone ? '' : renderConfigurationText(committed),

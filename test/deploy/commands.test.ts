@@ -94,9 +94,11 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
       (ports) => `127.0.0.1:${ports.join(':')}`,
     )
     expect(await run(0, 'init', '--hosts', first)).toMatch(/^ +zab server \S+\/server\.1\/zoo\.cfg$/m)
+    const settings = 'admin.enableServer=false\nmetricsProvider.httpPort=0\n'
+    appendFileSync(join(directory, 'ensemble/source/settings.cfg'), settings)
     cpSync(join(directory, 'ensemble'), join(directory, 'copy'), { recursive: true })
     const serve = (file: string) => {
-      appendFileSync(join(directory, file), 'admin.enableServer=false\nmetricsProvider.httpPort=0\n')
+      appendFileSync(join(directory, file), settings)
       return start('server', file)
     }
     await serve('ensemble/server.1/zoo.cfg').waitForOutput(SERVING)

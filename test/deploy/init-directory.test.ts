@@ -13,22 +13,26 @@ import {
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { pemBlocksIn } from '../../src/configuration/pem-blocks.js'
+import { withoutRevocations } from '../../src/configuration/revocations.js'
 import { valuesIn } from '../../src/operator/folders/settings.js'
 import { addInit } from '../../tools/cli/commands/init.js'
 import { copyOf, filesBelow, recorded } from '../formats/recordings.js'
 import { sampled } from '../support/campaign.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { previousRelease } from '../support/older-builds.js'
+import { freePorts } from '../support/ports.js'
 import { runCommand } from '../support/run-command.js'
 import { ROOT } from '../support/server-process.js'
-import { zabProgram } from '../support/zab-process.js'
+import { startInstallation, zabProgram } from '../support/zab-process.js'
 
 const init = (program: string, out: string, ...args: readonly string[]): string =>
   execFileSync(process.execPath, [program, 'init', ...args, '--out-dir', out], { encoding: 'utf8', stdio: 'pipe' })
 
+const previousProgram = (): string => join(previousRelease(), 'dist/bundle/main.js')
+
 /** The exit code of a command that writes the directory and asks no server. */
 const writeWithPrevious = (out: string): number | null => {
-  const args = [join(previousRelease(), 'dist/bundle/main.js'), 'init', '--application', 'billing', '--out-dir', out]
+  const args = [previousProgram(), 'init', '--application', 'billing', '--out-dir', out]
   return spawnSync(process.execPath, args).status
 }
 
@@ -129,6 +133,18 @@ it('is refused by release 0.2.0 after its migration', async () => {
     filesBelow(out).flatMap((name) => (name.startsWith('zab.lock') ? [] : readFileSync(join(out, name), 'utf8')))
   const before = contentsOf()
   expect([writeWithPrevious(out), contentsOf()]).toEqual([2, before])
+})
+
+it('keeps a server of release 0.2.0 from starting with a revocation that it would ignore', async () => {
+  const out = temporaryDirectory()
+  await runCommand(addInit, ['init', '--hosts', ['127.0.0.1', ...(await freePorts(3))].join(':'), '--out-dir', out])
+  appendFileSync(join(out, 'source/settings.cfg'), 'admin.enableServer=false\nmetricsProvider.httpPort=0\n')
+  expect(await runCommand(addInit, ['init', '--revoke', 'program', '--out-dir', out])).toMatchObject({ status: 0 })
+  const [store, launcher] = [join(out, 'server.1/authority.pem'), [process.execPath, previousProgram()]]
+  const start = () => startInstallation(launcher, ['server', join(out, 'server.1/zoo.cfg')])
+  expect(await start().waitForExit()).toMatchObject({ code: 75, output: expect.stringContaining(store) })
+  writeFileSync(store, withoutRevocations(readFileSync(store, 'utf8')))
+  await start().waitForOutput(/\[election\.leads\]/)
 })
 
 it('prints an installation of the package that every user can read, although root has umask 027', () => {

@@ -103,8 +103,10 @@ describe('the documented procedures for an ensemble from zab init', () => {
   const makeUsedServers = async (ids = [1, 2, 3]) => {
     const { hosts, out, specs } = await makeServers(ids)
     const fileOf = (id: number): string => join(out, `server.${id}/zoo.cfg`)
+    const settings = 'syncLimit=20\nadmin.enableServer=false\nmetricsProvider.httpPort=0\n'
+    appendFileSync(join(out, 'source/settings.cfg'), settings)
     const start = (id: number) => {
-      appendFileSync(fileOf(id), 'syncLimit=20\nadmin.enableServer=false\nmetricsProvider.httpPort=0\n')
+      appendFileSync(fileOf(id), settings)
       return startZab(['server', fileOf(id)])
     }
     const access = ['--tls-ca', join(out, 'clients/authority.pem'), '--tls-key', join(out, 'clients/program.pem')]

@@ -60,7 +60,7 @@ export const seededCertificates = ({ randomBytes }: Pick<Host, 'randomBytes'>): 
     inspect: (pem) => {
       const found = claimsIn(pem)
       const hasKey = (key: string): boolean => decode('PRIVATE KEY', key) === found?.key
-      return found && { ...found, hasHost: (host) => host === found.host, hasKey }
+      return found && { ...found, serialNumber: found.key, hasHost: (host) => host === found.host, hasKey }
     },
   }
 }

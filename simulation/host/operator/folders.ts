@@ -64,7 +64,7 @@ export const editableIn = ({ trustStore, zooCfg }: Folder): Editable => ({
   trusted: pemBlocksIn('', trustStore).toSorted(),
 })
 
-/** Returns what the source gives a server, by the table in docs/operate.md. */
+/** Returns what the source gives a server, as docs/operate.md describes it. */
 export const wantedBy = (directory: Directory, id: ServerId): Editable => {
   const get = (key: string): string | undefined => valueIn(directory.get(SETTINGS) ?? '', key)
   const isOmitted = (key: string): boolean => get(`server.${id}.omits`)?.split(',').includes(key) === true

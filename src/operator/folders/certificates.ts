@@ -1,4 +1,5 @@
 /** The interface to X.509, and the lifetimes of the certificates. src/operator/node has the real implementation. */
+import type { Revocable } from '../../configuration/revocations.js'
 
 /** A certificate and its key, in PEM. */
 export interface Identity {
@@ -12,9 +13,11 @@ export interface CertificateRequest {
   readonly host?: string | undefined
   /** The lifetime from now on. It ends no later than that of the authority. */
   readonly days: number
+  /** That of the client's last revocation, if it has had one. */
+  readonly generation?: number | undefined
 }
 
-export interface CertificateFacts {
+export interface CertificateFacts extends Revocable {
   readonly subject: string
   readonly expiresAtMs: number
   readonly hasHost: (host: string) => boolean

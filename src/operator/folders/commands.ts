@@ -1,8 +1,16 @@
 /** The commands that change an existing directory. Each one only decides about the source, and `writePlan` does the rest. */
 import path from 'node:path'
 import { isLeft, map, right } from 'fp-ts/lib/Either.js'
+import { isGeneratedAuthority } from '../../configuration/generated.js'
+import {
+  revocationBlocksOf,
+  type Revocations,
+  revocationsBeyond,
+  showRevocations,
+} from '../../configuration/revocations.js'
 import type { Member, ServerId } from '../../core/configuration.js'
-import { type Contents, readContents } from './contents.js'
+import { clientsOf } from './client-files.js'
+import { blocksIn, type Contents, readContents } from './contents.js'
 import type { FolderHost } from './host.js'
 import { clientFilesOf, FILES } from './layout.js'
 import { checkNewServer } from './new-server.js'
@@ -29,7 +37,7 @@ import {
   TLS_CLIENT_PORT,
   withFreePorts,
 } from './server-specs.js'
-import { APPLICATION_NAME, type Source } from './source.js'
+import { APPLICATION_NAME, revocationsOf, type Source } from './source.js'
 import { type Plan, whileLocked, writePlan, type Written } from './write.js'
 
 /** Reads the source, and runs `work` while no other command writes to the directory. */
@@ -72,11 +80,21 @@ const update = <P extends Plan>(
     return map((written: Written) => ({ ...written, plan: plan.right }))(await writePlan(host, contents, plan.right))
   })
 
-/** Returns the plan that records what the running servers report. */
-const following = (source: Source, live: LiveMembers, purpose: Plan['purpose']): Plan => ({
-  source: { ...source, ensemble: withLiveMembers(source.ensemble, live) },
-  purpose,
-  knowsMembers: true,
+/** Returns the plan that records what the running servers report. They know later revocations than an old copy does. */
+const following = (source: Source, live: LiveMembers, purpose: Plan['purpose']): Plan => {
+  const later = revocationsBeyond(revocationsOf(source), live.revocations)
+  const note = `this directory lacked the revocations ${showRevocations(later)}. It now has them, and new certificates for its clients among them`
+  return {
+    source: { ...withRevocations(source, later), ensemble: withLiveMembers(source.ensemble, live) },
+    purpose,
+    knowsMembers: true,
+    ...(later.size > 0 && { note }),
+  }
+}
+
+const withRevocations = (source: Source, added: Revocations): Source => ({
+  ...source,
+  trusted: [...source.trusted, ...revocationBlocksOf(added)],
 })
 
 /** Gives every live member a folder with the live lines and ensemble id, and deletes the folders of removed servers. */
@@ -133,6 +151,35 @@ export const renewCertificates = (
           note: 'no leader has responded, so the last known members have got certificates',
         })
       : right(following(source, live, 'renew'))
+  })
+
+/**
+ * Revokes every certificate that a client has had, and gives it a new one if the authority is present.
+ * @param findLive as for a renewal
+ */
+export const revokeClient = (
+  host: FolderHost,
+  out: string,
+  name: string,
+  findLive: (ensemble: ExistingEnsemble) => Promise<LiveMembers | undefined>,
+): Promise<Outcome<Written>> =>
+  update(host, out, async (before, contents): Promise<Outcome<Plan>> => {
+    const known = clientsOf(before)
+    if (!known.includes(name))
+      return refuse(
+        'bad-request',
+        `${out} has no client "${name}", but only ${known.join(', ')}. For a colleague's application, first use --application`,
+      )
+    const issuers = [FILES.authority, clientFilesOf(name).store].flatMap(
+      (file) => host.certificates.inspect(blocksIn(contents, file).join(''))?.issuer ?? [],
+    )
+    if (!issuers.every((issuer) => isGeneratedAuthority(issuer)))
+      return refuse('bad-request', `${name} uses your own CA. Revoke it as in docs/hand-written.md#revocation-lists`)
+    const live = await findLive(before.ensemble)
+    const plan: Plan = live ? following(before, live, 'refresh') : { source: before, purpose: 'refresh' }
+    // The time also covers a colleague's generation that neither this directory nor a server has shown.
+    const generation = Math.max(Math.floor(Date.now() / 1000), (revocationsOf(plan.source).get(name) ?? 0) + 1)
+    return right({ ...plan, source: withRevocations(plan.source, new Map([[name, generation]])) })
   })
 
 /**

@@ -2,6 +2,8 @@
 import path from 'node:path'
 import { isLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import { editableOf } from '../../configuration/editable-file.js'
+import { pemBlocksIn } from '../../configuration/pem-blocks.js'
+import { isRevocationBlock, revocationsIn, withoutRevocations } from '../../configuration/revocations.js'
 import { membersIn } from '../../configuration/server-lines.js'
 import { hasSameAddresses } from '../../service/configuration/server-line.js'
 import { clientFilesFor } from './client-files.js'
@@ -77,12 +79,18 @@ export const derive = (
   return right([...inputs, ...outputs].flatMap(([name, text]) => (text ? [encode(contents, name, text)] : [])))
 }
 
-/** Returns a PEM file with exactly these blocks. The text between blocks remains unless one must go. */
-const pemWith = (contents: Contents, name: string, blocks: readonly string[]): string => {
-  const [text = '', present] = [textIn(contents, name), blocksIn(contents, name)]
+/**
+ * Returns a PEM file with exactly these blocks. The text between blocks remains unless one must go. The revocations come
+ * first, so that a half-copied file cannot have an authority without them.
+ */
+const pemWith = (contents: Contents, name: string, all: readonly string[]): string => {
+  const [revoked, blocks] = [all.filter(isRevocationBlock).join(''), all.filter((block) => !isRevocationBlock(block))]
+  const text = withoutRevocations(textIn(contents, name) ?? '')
+  const present = pemBlocksIn('', text)
   const added = blocks.filter((block) => !present.includes(block))
-  if (present.length === 0 || present.some((block) => !blocks.includes(block))) return blocks.join('')
-  return added.length === 0 ? text : `${text.trimEnd()}\n${added.join('')}`
+  if (present.length === 0 || present.some((block) => !blocks.includes(block)) || revocationsIn(text) === undefined)
+    return revoked + blocks.join('')
+  return revoked + (added.length === 0 ? text : `${text.trimEnd()}\n${added.join('')}`)
 }
 
 const stamped = (pem: string, blocks: readonly string[]): string => {

@@ -2,6 +2,7 @@
 import path from 'node:path'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import { parsePropertiesFile } from '../../configuration/properties-file.js'
+import { isRevocationBlock, revocationsIn } from '../../configuration/revocations.js'
 import { shellQuote } from '../../configuration/shell-quote.js'
 import { firstLinesWithText } from '../../configuration/text-file.js'
 import { renderProperty } from '../../service/configuration/properties.js'
@@ -64,6 +65,8 @@ const editOfZooCfg = (source: Source, server: KnownServer, contents: Contents): 
   ]
 }
 
+const linesOf = (blocks: readonly string[]): readonly string[] => blocks.join('').trimEnd().split('\n').map(indent)
+
 /** An error has a limited length, and must not end within a block. */
 const MAX_SHOWN = 1500
 
@@ -72,10 +75,19 @@ const editOfStore = ({ blocks, input, name }: TrustStore, contents: Contents): r
   const [file, target] = [name, input].map((each) => path.join(contents.out, each))
   const [present, own] = [blocksIn(contents, name), blocksIn(contents, FILES.authority)]
   const edited = editedKeysIn(textIn(contents, name) ?? '', valuesOfBlocks(present), valuesOfBlocks(blocks))
-  // Every store gets the present CA, so no source could lack it.
-  const deleted = edited.filter((block) => !present.includes(block) && !own.includes(block))
-  const added = edited.filter((block) => present.includes(block))
-  if (present.length === 0 || added.length + deleted.length === 0) return []
+  const lost = present.filter((block) => (revocationsIn(block)?.size ?? 0) > 0 && !blocks.includes(block))
+  if (lost.length > 0 && input === FILES.trustStore)
+    return [
+      `${file} has revocations that the source lacks. To keep them, append these lines to ${target}:`,
+      ...linesOf(lost),
+    ]
+  // Every store gets the present CA and all revocations again, so their absence is no edit that could be kept.
+  const real = edited.filter((block) => !own.includes(block) && !isRevocationBlock(block))
+  if (present.length === 0 || real.length === 0) return []
+  const [added, deleted] = [
+    real.filter((block) => present.includes(block)),
+    real.filter((block) => !present.includes(block)),
+  ]
   // `zab member` cannot start without the clients' store.
   const isNeeded = path.dirname(name) === CLIENTS
   const discard = [
@@ -86,7 +98,7 @@ const editOfStore = ({ blocks, input, name }: TrustStore, contents: Contents): r
   const show = (step: string, some: readonly string[]): readonly string[] => {
     const text = some.join('').trimEnd()
     if (text.length > MAX_SHOWN) return [`To keep it, make the same edit in ${target}.`]
-    return text === '' ? [] : [`${step} ${target}:`, ...text.split('\n').map(indent)]
+    return text === '' ? [] : [`${step} ${target}:`, ...linesOf(some)]
   }
   return [
     `${file} has an edit. Keeping it changes what all ${isNeeded ? 'clients' : 'servers'} trust.`,

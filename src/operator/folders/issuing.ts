@@ -2,6 +2,7 @@
 import path from 'node:path'
 import { right } from 'fp-ts/lib/Either.js'
 import { serverSubjectOf } from '../../configuration/generated.js'
+import { isRevoked } from '../../configuration/revocations.js'
 import {
   type CertificateFacts,
   type CertificateRequest,
@@ -18,7 +19,7 @@ import { blocksIn, type Contents } from './contents.js'
 import { clientFilesOf, FILES, serverFileOf } from './layout.js'
 import { type Outcome, refuse } from './refusal.js'
 import { filedServersIn } from './roster.js'
-import type { Source } from './source.js'
+import { revocationsOf, type Source } from './source.js'
 
 /** What decisions about certificates need besides the files. */
 export interface Inspector extends Pick<Certificates, 'inspect'> {
@@ -64,7 +65,7 @@ export const checkAuthorityExpiry = ({ expiresAtMs }: Authority, nowMs: number):
     ? `the authority expires on ${showDate(expiresAtMs)}, and every certificate with it. ${REPLACE}`
     : undefined
 
-/** Returns a request for each certificate that is missing or belongs to another server, by its path. */
+/** Returns a request for each certificate that is missing, is revoked or belongs to another server, by its path. */
 export const requestsFor = (
   source: Source,
   contents: Contents,
@@ -83,14 +84,21 @@ export const requestsFor = (
     servers.flatMap(({ kept }) => kept ?? []),
     nowMs,
   )
+  const revocations = revocationsOf(source)
+  const isUsable = (facts: CertificateFacts | undefined): boolean =>
+    facts !== undefined && !isRevoked(revocations, facts)
   // The certificates of clients expire last, because no metric monitors them.
   const clients = clientsOf(source).map((client, index) => {
-    const request = { subject: `CN=${client}`, days: daysOf(servers.length + Math.min(index, 1)) }
+    const request = {
+      subject: `CN=${client}`,
+      days: daysOf(servers.length + Math.min(index, 1)),
+      generation: revocations.get(client),
+    }
     return [clientFilesOf(client).store, request] as const
   })
   return new Map<string, CertificateRequest>([
     ...lacking.map(({ host, name, subject }, at) => [name, { subject, host, days: daysOf(ranks[at] ?? 0) }] as const),
-    ...clients.filter(([name]) => keptIn(name) === undefined),
+    ...clients.filter(([name]) => !isUsable(keptIn(name))),
   ])
 }
 

@@ -43,7 +43,7 @@ export const checkNewServer = (
   return needsLists && !source.trusted.some((block) => block.includes('X509 CRL-----'))
     ? refuse(
         'unsettled',
-        `the settings enable revocation lists, but ${store} has none. See docs/operate.md#revoke-a-certificate`,
+        `the settings enable revocation lists, but ${store} has none. See docs/hand-written.md#revocation-lists`,
       )
     : right(undefined)
 }

@@ -1,6 +1,7 @@
 /** Reads the source. It is the only input besides the authority, unless the directory needs its migration. Pure. */
 import path from 'node:path'
 import { chain, isLeft, right } from 'fp-ts/lib/Either.js'
+import { revocationsIn } from '../../configuration/revocations.js'
 import { type Contents, folderIdsIn, textIn, trustIn } from './contents.js'
 import { checkEdits } from './edits.js'
 import { FILES, serverFileOf } from './layout.js'
@@ -30,6 +31,8 @@ const withInputs = ({ applications, ensemble, migrated }: Recorded, contents: Co
   const text = textIn(contents, FILES.settings)
   if (lost !== undefined || text === undefined)
     return refuse('unusable', `${fileOf(lost ?? FILES.settings)} is missing or empty. Restore it from your copy`)
+  if (revocationsIn(textIn(contents, FILES.trustStore) ?? '') === undefined)
+    return refuse('unusable', `${fileOf(FILES.trustStore)} has a damaged revocation. Restore it from your copy`)
   const settings = readSettings(text, fileOf(FILES.settings))
   if (isLeft(settings)) return settings
   // A folder that is written again may replace a lost disk.

@@ -1,4 +1,5 @@
 /** Every server that the directory has known, and how each command changes that list. Pure. */
+import type { Revocations } from '../../configuration/revocations.js'
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import { isBefore, ZERO, type Zxid } from '../../core/zxid.js'
 import { ensembleProperties } from '../../service/configuration/ensemble.js'
@@ -62,6 +63,8 @@ export interface LiveMembers {
   readonly lastId: ServerId
   /** The ids of the leader's session keys. */
   readonly sessionKeyIds: readonly string[]
+  /** The revocations that any server enforces. */
+  readonly revocations: Revocations
   /** The members that may never have served. */
   readonly unproven: readonly ServerId[]
 }

@@ -1,6 +1,7 @@
 /** The content of the folder `source`, from which all else is derived, and the format of its roster.json. Pure. */
 import { type Either, isLeft, isRight, left, map, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
+import { NO_REVOCATIONS, type Revocations, revocationsIn } from '../../configuration/revocations.js'
 import { lineOf } from '../../configuration/server-lines.js'
 import type { Zxid } from '../../core/zxid.js'
 import { parseMemberLine } from '../../service/configuration/server-line.js'
@@ -12,7 +13,7 @@ export interface Source {
   readonly ensemble: ExistingEnsemble
   /** The content of settings.cfg. */
   readonly settings: Values
-  /** The PEM blocks of trusted.pem: the authorities that the servers trust, and their revocation lists. */
+  /** The PEM blocks of trusted.pem: the authorities that the servers trust, their CRLs, and our revocations. */
   readonly trusted: readonly string[]
   /** The PEM blocks of trusted-by-clients.pem. */
   readonly trustedByClients: readonly string[]
@@ -25,6 +26,9 @@ export interface Source {
   /** Set until the result of the migration is written. */
   readonly isMigrating?: true
 }
+
+/** Returns the revocations in trusted.pem. */
+export const revocationsOf = ({ trusted }: Source): Revocations => revocationsIn(trusted.join('')) ?? NO_REVOCATIONS
 
 /** The part of the source that roster.json holds. */
 export type Recorded = Pick<Source, 'applications' | 'ensemble' | 'migrated'>

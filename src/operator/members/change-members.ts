@@ -1,6 +1,7 @@
 /** All of `zab member`, except for its output. It repeats a survey, a decision and one step until the change is complete. */
 import { type Either, isLeft, left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import type { ClientCredential } from '../../client/api/options.js'
+import { mergeRevocations, parseRevocations, REVOKED_KEY } from '../../configuration/revocations.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import { globalClock } from '../../host/runtime/clock.js'
 import { sleep } from '../../host/runtime/wait.js'
@@ -128,6 +129,7 @@ export const membersOf = (live: LiveEnsemble): LiveMembers => ({
   // The servers know later ids if the directory is an old copy.
   lastId: lastIdIn(live),
   sessionKeyIds: live.leader.keys.map(({ id }) => id),
+  revocations: mergeRevocations(...live.reports.map(({ settings }) => parseRevocations(settings?.[REVOKED_KEY] ?? ''))),
   unproven: unprovenIn(live),
 })
 

@@ -1,4 +1,5 @@
 /** The reasons for which `zab member` stops, each with its remedy. */
+import { REVOKED_KEY } from '../../configuration/revocations.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import { type Address, showAddress } from '../../service/configuration/host.js'
 import { type Drift, showDrift } from '../survey/drift.js'
@@ -82,6 +83,8 @@ export const showRefusal = (refusal: Refusal, zab = 'zab'): string => {
         ? `${nameOf(refusal.old)} is an observer. To replace it with an observer, add --observer. To get a voter instead, run ${zab} member remove ${refusal.old.id}, and omit --replace`
         : `${nameOf(refusal.old)} is a voter. To replace it, omit --observer`
     case 'other-settings':
+      if (refusal.drift.some(({ key }) => key === REVOKED_KEY))
+        return `${nameOf(refusal.member)} stays an observer, because it has other revocations than the voters. Install each folder's authority.pem on its host, ${THEN_REPEAT}`
       return (
         `${nameOf(refusal.member)} stays an observer, because its settings differ from those of every voter: ${refusal.drift.map(showDrift).join('; ')}. ` +
         "This directory may be an old copy. Put the voters' values into its source/settings.cfg, and into zoo.cfg on the new host. " +

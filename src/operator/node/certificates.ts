@@ -19,6 +19,8 @@ export const nodeCertificates: Certificates = {
 
 const factsOf = (certificate: X509Certificate): CertificateFacts => ({
   subject: certificate.subject,
+  issuer: certificate.issuer,
+  serialNumber: certificate.serialNumber,
   expiresAtMs: Date.parse(certificate.validTo),
   hasHost: (host) =>
     (isIP(host) === 0 ? certificate.checkHost(canonicalHost(host)) : certificate.checkIP(host)) !== undefined,

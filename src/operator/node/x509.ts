@@ -1,7 +1,7 @@
 /** Creates a private certificate authority (CA) and issues certificates. */
 // `@peculiar/x509` requires this polyfill to be loaded first.
 import 'reflect-metadata'
-import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto'
+import { createPrivateKey, KeyObject, randomBytes, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
 import {
   AuthorityKeyIdentifierExtension,
@@ -16,6 +16,7 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509'
 import { authoritySubjectOf } from '../../configuration/generated.js'
+import { serialOf } from '../../configuration/revocations.js'
 import { canonicalHost } from '../../service/configuration/host.js'
 import { AUTHORITY_DAYS, type CertificateRequest, DAY_MS, type Identity } from '../folders/certificates.js'
 
@@ -40,13 +41,15 @@ export const makeAuthority = async (): Promise<Identity> => {
 }
 
 /** Issues a certificate with a new key. Server certificates are also valid for client authentication. */
-export const issue = async (authority: Identity, { days, host, subject }: CertificateRequest): Promise<Identity> => {
+export const issue = async (authority: Identity, request: CertificateRequest): Promise<Identity> => {
+  const { days, generation, host, subject } = request
   const keys = await webcrypto.subtle.generateKey(KEYS, true, ['sign', 'verify'])
   const issuer = new X509Certificate(authority.certificate)
   // RFC 5280 requires key identifiers, and Python 3.13 checks for them. A CA from release 0.1.0 has none to refer to.
   const issuerKeyId = issuer.getExtension(SubjectKeyIdentifierExtension)?.keyId
   const certificate = await X509CertificateGenerator.create({
     subject,
+    ...(generation !== undefined && { serialNumber: serialOf(generation, randomBytes) }),
     issuer: issuer.subjectName,
     publicKey: keys.publicKey,
     signingKey: await signingKeyOf(authority),

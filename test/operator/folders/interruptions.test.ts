@@ -9,10 +9,12 @@ import {
   issueServer,
   refreshFolders,
   renewCertificates,
+  revokeClient,
 } from '../../../src/operator/folders/commands.js'
 import { createEnsemble, createPlaintextEnsemble } from '../../../src/operator/folders/create.js'
 import type { Outcome } from '../../../src/operator/folders/refusal.js'
 import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
+import { withoutRevocations } from '../../../src/configuration/revocations.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { StorageFailure } from '../../../src/storage/error.js'
 import { sampled } from '../../support/campaign.js'
@@ -50,12 +52,12 @@ const empty = async (): Promise<Workstation> => new Workstation()
 const filesOf = ({ disk }: Workstation) =>
   new Map(disk.paths().map((path) => [path, new TextDecoder().decode(disk.read(path))]))
 
-/** Omits what is random, and the serial numbers and times of certificates. */
+/** Omits what is random, and the serial numbers and times of certificates. A repeated revocation adds a generation. */
 const shapeOf = (mine: Workstation) =>
   new Map(
     [...filesOf(mine)].map(([path, text]) => [
       path,
-      text.replaceAll(/[\w+/-]{16,}=?|(?<=written:).*|,\d{13},\d+$|^\d+(?=\n-)/gm, '*'),
+      withoutRevocations(text).replaceAll(/[\w+/-]{16,}=?|(?<=written:).*|,\d{13},[\d,]+$|^\d+(?=\n-)/gm, '*'),
     ]),
   )
 
@@ -79,6 +81,7 @@ it.each<readonly [string, () => Promise<Workstation>, Command]>([
   ['the migration from 0.1.0', unmigrated('a9353fb0'), refresh],
   ['the migration from 0.2.0', unmigrated('31dd8e13'), refresh],
   ['a renewal', edited, ({ host }) => renewCertificates(host, OUT)],
+  ['a revocation', edited, ({ host }) => revokeClient(host, OUT, 'program', async () => undefined)],
   ['a restore on fewer hosts', edited, (mine) => mine.prepareRestore('h1,h2')],
   ['a new application', edited, ({ host }) => issueApplication(host, OUT, 'billing')],
 ])('completes %s durably when it is repeated', { tags: 'gate', timeout: 300_000 }, async (_, prepare, command) => {

@@ -4,7 +4,9 @@ import { dirname, join, relative } from 'node:path'
 import { expect } from 'vitest'
 import { makeDisk, type SimulatedDisk } from '../../../simulation/host/system/disk.js'
 import { systemError } from '../../../simulation/host/system/tcp-socket.js'
+import { authoritySubjectOf } from '../../../src/configuration/generated.js'
 import { pemBlocksIn } from '../../../src/configuration/pem-blocks.js'
+import { serialOf } from '../../../src/configuration/revocations.js'
 import { membersIn, removedMembersIn, valueIn } from '../../../src/configuration/server-lines.js'
 import type { Files } from '../../../src/host/host.js'
 import { AUTHORITY_DAYS, type Certificates, DAY_MS } from '../../../src/operator/folders/certificates.js'
@@ -26,22 +28,30 @@ export const OUT = '/home/ensemble'
 export const pem = (label: string, text: string): string =>
   `-----BEGIN ${label}-----\n${text}\n-----END ${label}-----\n`
 
+const AUTHORITY = authoritySubjectOf(new Date(0))
+
 let serial = 0
 
-const identityOf = (subject: string, days: number, host = '') => ({
-  certificate: pem('CERTIFICATE', [subject, host, Date.now() + days * DAY_MS, ++serial].join()),
+const identityOf = (subject: string, days: number, host = '', generation?: number) => ({
+  certificate: pem(
+    'CERTIFICATE',
+    [subject, host, Date.now() + days * DAY_MS, ++serial, ...(generation ? [generation] : [])].join(),
+  ),
   key: pem('PRIVATE KEY', String(serial)),
 })
 
 const certificates: Certificates = {
-  makeAuthority: async () => identityOf('CN=authority', AUTHORITY_DAYS),
-  issue: async (_, { days, host, subject }) => identityOf(subject, days, host),
+  makeAuthority: async () => identityOf(AUTHORITY, AUTHORITY_DAYS),
+  issue: async (_, { days, generation, host, subject }) => identityOf(subject, days, host, generation),
   inspect: (text) => {
-    const [subject, host, expiry, key = ''] = pemBlocksIn('CERTIFICATE', text)[0]?.split('\n')[1]?.split(',') ?? []
+    const [subject, host, expiry, key = '', generation = 0] =
+      pemBlocksIn('CERTIFICATE', text)[0]?.split('\n')[1]?.split(',') ?? []
     return subject === undefined
       ? undefined
       : {
           subject,
+          issuer: subject.startsWith('CN=own') ? subject : AUTHORITY,
+          serialNumber: serialOf(Number(generation), (count) => new Uint8Array(count)),
           expiresAtMs: Number(expiry),
           hasHost: (each) => each === host,
           hasKey: (each) => each === pem('PRIVATE KEY', key),
@@ -91,7 +101,14 @@ export class Workstation {
     )
     const configuration = { ...(membersIn(lines.join('')) ?? expect.fail()), version: { epoch: 1, counter } }
     const keys = sessionKeysOf(secret(valueIn(this.read('server.1/zoo.cfg'), 'sessionSecrets') ?? 'public'))
-    return { configuration, ensembleId: 'live-id', lastId: 0, sessionKeyIds: keys.map(reportedIdOf), unproven: [] }
+    return {
+      configuration,
+      ensembleId: 'live-id',
+      lastId: 0,
+      sessionKeyIds: keys.map(reportedIdOf),
+      revocations: new Map(),
+      unproven: [],
+    }
   }
 
   async refresh(...members: Parameters<Workstation['live']>) {

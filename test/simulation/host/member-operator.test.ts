@@ -143,7 +143,14 @@ const meansOf = async (...[host, { credentials, out }, observe]: Arguments) => {
   const live = liveEnsembleOf(await askForReports(host, addresses)) ?? expect.fail('no leader')
   const { configuration, leader } = live
   const sessionKeyIds = leader.keys.map(({ id }) => id)
-  const members = { configuration, ensembleId: leader.ensembleId, lastId: 0, sessionKeyIds, unproven: [] }
+  const members = {
+    configuration,
+    ensembleId: leader.ensembleId,
+    lastId: 0,
+    sessionKeyIds,
+    revocations: new Map(),
+    unproven: [],
+  }
   return {
     live,
     refresh: () => refreshFolders(host, out, members),

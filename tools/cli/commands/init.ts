@@ -23,6 +23,7 @@ export const addInit: AddCommand = (program, finish) => {
     .option('--systemd', 'use /etc/zab and /var/lib/zab on the hosts, not --out-dir', false)
     .option('--renew', 'renew the certificates in --out-dir', false)
     .option('--application <name>', 'give an application its own certificate and client file')
+    .option('--revoke <name>', "revoke an application's certificates, and issue a new one")
     .option('--for-restore', 'rewrite --out-dir for these hosts, to restore a backup there', false)
     .option('--insecure-loopback', 'disable TLS and listen only on loopback addresses', false)
     .option('--json', 'print the result as JSON', false)

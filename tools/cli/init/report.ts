@@ -11,6 +11,7 @@ import {
   FILES,
   type Layout,
   locationOf,
+  SERVER_FILES,
   type ServerPlace,
 } from '../../../src/operator/folders/layout.js'
 import { placeOf, serversWith, specOf } from '../../../src/operator/folders/roster.js'
@@ -156,4 +157,20 @@ export const reportApplication = (out: string, name: string): InitReport => {
     `An ACL names this application as ${identity}.`,
   ].join('\n')
   return { text, facts: { files, identity } }
+}
+
+/** Returns the instructions that put a revocation into force. */
+export const reportRevoked = ({ ensemble, issued }: Written, name: string): InitReport => {
+  const copies = serversWith(ensemble, 'member', 'candidate').map((server) => {
+    const { folder, host, place } = describeServer(placeOf(server, ensemble), ensemble)
+    return { file: path.join(folder, SERVER_FILES.authority), host, place }
+  })
+  const certificate = issued.find((file) => file === path.join(ensemble.out, clientFilesOf(name).store))
+  const text = [
+    `Revoked all earlier certificates of ${name}. A server accepts them until you have copied its file:`,
+    ...copies.map(({ file, host, place }) => indent(`${file} to ${place} on ${host}`)),
+    'Running servers reload it within seconds, and log tls.revoked. Release 0.2.0 rejects it, so finish an upgrade first.',
+    ...(certificate === undefined ? [] : [`If ${name} is to connect again, give it the new ${certificate}.`]),
+  ].join('\n')
+  return { text, facts: { copies, certificate } }
 }

@@ -5,7 +5,12 @@ import type { Report } from '../../../src/admin/report.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { readTextSync } from '../../../src/host/node/small-file.js'
 import { InputError } from '../../../src/host/small-file.js'
-import { issueApplication, prepareRestore, renewCertificates } from '../../../src/operator/folders/commands.js'
+import {
+  issueApplication,
+  prepareRestore,
+  renewCertificates,
+  revokeClient,
+} from '../../../src/operator/folders/commands.js'
 import { createEnsemble, createPlaintextEnsemble } from '../../../src/operator/folders/create.js'
 import { FILES, type Layout, locationOf } from '../../../src/operator/folders/layout.js'
 import { type Outcome, refuse } from '../../../src/operator/folders/refusal.js'
@@ -21,7 +26,14 @@ import { DEFAULT_CLIENT_PORT, planLocalServer } from '../../local/layout.js'
 import { networkOf } from '../client/network.js'
 import { zabCommand } from '../invocation.js'
 import { folderHost } from './host.js'
-import { type InitReport, reportApplication, reportCreated, reportForRestore, reportRenewed } from './report.js'
+import {
+  type InitReport,
+  reportApplication,
+  reportCreated,
+  reportForRestore,
+  reportRenewed,
+  reportRevoked,
+} from './report.js'
 
 export interface InitOptions extends Layout {
   readonly hosts: string | undefined
@@ -32,18 +44,26 @@ export interface InitOptions extends Layout {
   readonly forRestore: boolean
   /** The name of an application that needs its own certificate. */
   readonly application?: string | undefined
+  /** The name of a client whose certificates the servers must refuse. */
+  readonly revoke?: string | undefined
 }
 
 /** Performs the task that the options name. */
 export const init = async (options: InitOptions): Promise<Outcome<InitReport>> => {
-  const { application, forRestore, hosts = '', insecureLoopback, observerHosts, out, renew } = options
-  const [task, other] = [renew && '--renew', application !== undefined && '--application'].filter(Boolean)
+  const { application, forRestore, hosts = '', insecureLoopback, observerHosts, out, renew, revoke } = options
+  const [task, other] = [
+    renew && '--renew',
+    application !== undefined && '--application',
+    revoke !== undefined && '--revoke',
+  ].filter(Boolean)
   if (task && (other || hosts !== '' || observerHosts !== undefined || forRestore))
     return refuse(
       'bad-request',
       `${task} takes no hosts and no other task. To add a server, run ${zabCommand('member', 'add', 'HOST')}`,
     )
   if (renew) return reported(renewCertificates(folderHost, out, findLive), reportRenewed)
+  if (revoke !== undefined)
+    return reported(revokeClient(folderHost, out, revoke, findLive), (written) => reportRevoked(written, revoke))
   if (application !== undefined)
     return reported(issueApplication(folderHost, out, application), () => reportApplication(out, application))
   if (hosts === '') return refuse('bad-request', 'no servers given. List their hosts, as in --hosts a,b,c')

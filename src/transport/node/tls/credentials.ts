@@ -13,7 +13,9 @@ import { loadSubjectParser, showSubject } from './names.js'
 import { checkOwnCertificate } from './own-certificate.js'
 import { readPem } from './pem.js'
 import { BEGIN } from '../../../configuration/pem-blocks.js'
+import { NO_REVOCATIONS } from '../../../configuration/revocations.js'
 import { readPkcs12 } from './pkcs12.js'
+import { readRemembered } from './revoked-clients.js'
 import type { StoreFile, TlsCredentials, TlsSettings } from '../../../configuration/tls-settings.js'
 import type { Store, StoreProblem } from './store.js'
 import { isRoot, partialChainsTo } from './trust.js'
@@ -25,7 +27,9 @@ export const readCredentials = async (
   await loadSubjectParser()
   const own = await read(settings, 'keyStore', identityIn)
   if (isLeft(own)) return own
-  const trusted = await read(settings, 'trustStore', (store) => authoritiesIn(store, settings.usesRevocationLists))
+  const trusted = await read(settings, 'trustStore', (store, file) =>
+    trustIn(store, file, settings.usesRevocationLists),
+  )
   if (isLeft(trusted)) return trusted
   const credentials = { ...protocolOf(settings), ...EMPTY_TRUST_STORE, ...own.right, ...trusted.right }
   const problem = settings.owner && checkOwnCertificate(credentials, settings.owner)
@@ -90,6 +94,16 @@ const checkValidity = (certificate: X509Certificate): StoreProblem | undefined =
     : undefined
 }
 
+/** Extracts all that decides which certificates to accept. */
+const trustIn = async (store: Store, trustStore: string, usesRevocationLists: boolean): Promise<Part> => {
+  const authorities = authoritiesIn(store, usesRevocationLists)
+  if (isLeft(authorities)) return authorities
+  const [listed = NO_REVOCATIONS, remembered] = [store.revocations, await readRemembered(trustStore)]
+  if (isLeft(remembered)) return remembered
+  const revocations = { trustStore, listed, remembered: remembered.right }
+  return listed.size + remembered.right.size === 0 ? authorities : right({ ...authorities.right, revocations })
+}
+
 /** Extracts the trusted CA certificates from a trust store, and the revocation lists if they are enabled. */
 const authoritiesIn = ({ certificates, revocationLists, trusted }: Store, usesRevocationLists: boolean): Part => {
   if (certificates.length === 0)
@@ -144,11 +158,12 @@ const checkWithOpenSsl = (part: TlsCredentials): Part =>
 const read = async (
   settings: TlsSettings,
   name: StoreName,
-  partIn: (store: Store) => Part,
+  partIn: (store: Store, path: string) => Part | Promise<Part>,
 ): Promise<Either<ConfigurationError & StoreProblem, TlsCredentials>> => {
   const file = settings[name]
   if (file === undefined) return right({})
-  const part = chain(checkWithOpenSsl)(chain(partIn)(await readStore(file)))
+  const store = await readStore(file)
+  const part = isLeft(store) ? store : chain(checkWithOpenSsl)(await partIn(store.right, file.path))
   return isLeft(part) ? left(errorIn(settings, name, part.left)) : part
 }
 

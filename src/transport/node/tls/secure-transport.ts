@@ -30,6 +30,8 @@ export interface SecureTransportOptions {
   readonly log: Pick<EndingLog, 'ended'>
   /** Whether to limit pending handshakes by evicting the oldest. If false, the port must limit connections itself. */
   readonly evictsOldest: boolean
+  /** The last check of an incoming connection. If it returns false, it has closed the socket. */
+  readonly admit?: (socket: TLSSocket) => boolean
 }
 
 export interface SecureTransport extends Transport {
@@ -199,6 +201,7 @@ class Handshakes {
     const endpoints = endpointsOf(socket)
     const problem = this.problemWith(socket)
     if (problem !== undefined) return this.refuse(endpoints, { code: 'tls_failed', detail: problem })
+    if (this.options.admit?.(socket) === false) return void this.settle(endpoints)?.accepted.destroy()
     const handshake = this.settle(endpoints, 'succeeded')
     if (handshake === undefined) socket.destroy()
     else handshake.ready(socket)

@@ -1,5 +1,6 @@
 /** The contents of a key store or trust store, independent of the file format. */
 import type { KeyObject, X509Certificate } from 'node:crypto'
+import type { Revocations } from '../../../configuration/revocations.js'
 
 export interface Store {
   readonly keys: readonly KeyObject[]
@@ -8,6 +9,8 @@ export interface Store {
   readonly trusted: readonly X509Certificate[]
   /** Revocation lists in PEM format. */
   readonly revocationLists: readonly string[]
+  /** Only a PEM file can have these. */
+  readonly revocations?: Revocations
 }
 
 /** Why a store cannot be used, and what to do. */

@@ -1,11 +1,12 @@
 /** Selects plaintext, TLS or both for each port, as configured in zoo.cfg. */
-import type { SecureContextOptions } from 'node:tls'
 import type { StartConfiguration, TlsWithKeys } from '../../../configuration/start-configuration.js'
+import type { TlsCredentials } from '../../../configuration/tls-settings.js'
 import type { Expiry } from '../../../admin/view.js'
 import { plaintext } from '../network.js'
 import { expiriesOf, watchExpiry } from './expiry.js'
 import { watchKeyFiles } from './key-files.js'
 import { tlsPeerOf } from './names.js'
+import { RevokedClients } from './revoked-clients.js'
 import type { SecureTransport } from './secure-transport.js'
 import { makeSecureTransport } from './secure-transport.js'
 import type { Transports } from '../../../host/transport.js'
@@ -22,10 +23,12 @@ type Configured = Pick<
  */
 export const openTransports = (configured: Configured, log: EndingLog): Transports => {
   const { adminServer, clientsMaySpeakTls, serversMaySpeakEither, serversSpeakTls } = configured
+  const revoked = new RevokedClients(log)
+  const hasTls = [configured.clientTls, configured.quorumTls].some((tls) => tls !== undefined)
   // The flag makes a transport evict its oldest pending handshake at a limit. The other ports have their own limits.
-  const clients = openSecure(configured.clientTls, false, log)
-  const admin = openSecure(adminServer?.tls, false, log)
-  const servers = openSecure(configured.quorumTls, true, log)
+  const clients = openSecure(configured.clientTls, false, revoked, log)
+  const admin = openSecure(adminServer?.tls, false, revoked, log)
+  const servers = openSecure(configured.quorumTls, true, revoked, log)
   const { accept, acceptEither, dial, stop } = servers
   const expiries = () => distinct([clients, admin, servers].flatMap((each) => each.expiries()))
   const stopWarning = watchExpiry(expiries, log)
@@ -39,6 +42,7 @@ export const openTransports = (configured: Configured, log: EndingLog): Transpor
     secureClients: clients,
     admin: { accept: adminServer?.maySpeakPlaintext === false ? admin.accept : admin.acceptEither },
     expiries,
+    revocations: () => (hasTls ? revoked.current : undefined),
     stop: () => {
       stopWarning()
       clients.stop()
@@ -60,7 +64,12 @@ const distinct = (expiries: readonly Expiry[]): readonly Expiry[] => {
 type OpenTransport = Omit<SecureTransport, 'renew'> & Pick<Transports, 'expiries'>
 
 /** Creates a TLS transport, or a plaintext transport if TLS is not configured. */
-const openSecure = (tls: TlsWithKeys | undefined, evictsOldest: boolean, log: EndingLog): OpenTransport => {
+const openSecure = (
+  tls: TlsWithKeys | undefined,
+  evictsOldest: boolean,
+  revoked: RevokedClients,
+  log: EndingLog,
+): OpenTransport => {
   if (tls === undefined)
     return {
       ...plaintext,
@@ -69,9 +78,17 @@ const openSecure = (tls: TlsWithKeys | undefined, evictsOldest: boolean, log: En
       stop: () => undefined,
     }
   const { credentials, fingerprint } = tls.keys
-  const transport = makeSecureTransport({ settings: tls, credentials, log, evictsOldest })
+  const transport = makeSecureTransport({
+    settings: tls,
+    credentials,
+    log,
+    evictsOldest,
+    admit: (socket) => revoked.admit(socket),
+  })
+  if (credentials.revocations !== undefined) revoked.add(credentials.revocations)
   let expiries = expiriesOf(tls.prefix, credentials)
-  const renew = (renewed: SecureContextOptions): void => {
+  const renew = (renewed: TlsCredentials): void => {
+    if (renewed.revocations !== undefined) revoked.add(renewed.revocations)
     expiries = expiriesOf(tls.prefix, renewed)
     transport.renew(renewed)
   }

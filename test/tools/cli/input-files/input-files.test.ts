@@ -121,6 +121,23 @@ const sourceFile = (name: string, derived: string) => async (_: string, out: str
   return { file, text: readFileSync(file, 'utf8'), comment: '#', read, result, causes }
 }
 
+/** A file from which a server learns about a revocation. */
+const revocationsFile = (name: string) => async (_: string, out: string) => {
+  await init(out)
+  await zab(addInit, 'init', '--revoke', 'program', '--out-dir', out)
+  const read = async () => {
+    const { clientTls } = await startOf(join(out, 'server.1/zoo.cfg'))
+    return [
+      ...(clientTls?.keys.credentials.revocations?.[name.endsWith('.pem') ? 'listed' : 'remembered'].keys() ?? []),
+    ]
+  }
+  const [text, causes] = [
+    readFileSync(join(out, 'server.1/authority.pem'), 'utf8'),
+    { utf16WithoutMark: [name], empty: [name] },
+  ]
+  return { file: join(out, name), text, comment: '#', read, result: ['program'], causes }
+}
+
 /** A file with the password of the SASL user bob. */
 const usersFile = (key: string, text: string, comment: string) => async (file: string, directory: string) => {
   const zooCfg = save(`${file}.cfg`, `dataDir=${directory}\nclientPort=2181\n${key}=${file}\n`)
@@ -246,6 +263,8 @@ const KINDS: Readonly<
   },
   'key store of a server': pemFile('server.1/server.pem'),
   'trust store of a server': pemFile('server.1/authority.pem'),
+  'trust store with a revocation': revocationsFile('server.1/authority.pem'),
+  "record of a server's revocations": revocationsFile('server.1/authority.pem.revoked'),
   'key store of a client': pemFile('clients/program.pem'),
   'trust store of a client': pemFile('clients/authority.pem'),
   'password of a key store': async (file, out) => {
