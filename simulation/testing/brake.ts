@@ -60,9 +60,7 @@ const hold = (promise: object, gate: Promise<void>): void => {
   const chain = (source: unknown, ...callbacks: readonly unknown[]): unknown =>
     Reflect.apply(Reflect.get(Promise.prototype, 'then'), source, callbacks)
   const afterGate = (callback: unknown): unknown =>
-    typeof callback === 'function'
-      ? (result: unknown) => chain(gate, (): unknown => Reflect.apply(callback, undefined, [result]))
-      : callback
+    typeof callback === 'function' ? (result: unknown) => chain(gate, callback.bind(undefined, result)) : callback
   const then = (...callbacks: readonly unknown[]): unknown => chain(promise, ...callbacks.map(afterGate))
   Reflect.defineProperty(promise, 'constructor', { value: undefined })
   Reflect.defineProperty(promise, 'then', { value: then })
