@@ -1,6 +1,7 @@
 /** Checks that neither a server's control messages nor its state grow without a bound, however long it lives. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
+import { MAX_DIGESTS } from '../../../src/server/peers/divergence.js'
 import { MAX_PENDING_REPORTS } from '../../../src/server/sessions/lease.js'
 import type { Activity, ObservedStep } from './activity.js'
 import type { Context } from './context.js'
@@ -42,7 +43,10 @@ const controlledPeerOf = (effect: ServerEffect): ServerId | undefined =>
 const USER_DATA = ['database', 'history.entries', 'watches', 'local.sessions', 'ids']
 
 /** The collections that grow with time, up to a fixed size. */
-const FIXED_LIMITS: Readonly<Record<string, number>> = { 'state.lease.pendingReports': MAX_PENDING_REPORTS }
+const FIXED_LIMITS: Readonly<Record<string, number>> = {
+  'state.lease.pendingReports': MAX_PENDING_REPORTS,
+  'state.trust.digests': MAX_DIGESTS,
+}
 
 /**
  * Describes a collection that is too large for an idle server, if there is one. No collection then needs more than one
