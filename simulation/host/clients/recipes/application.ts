@@ -2,8 +2,8 @@
  * One application with one session of the public `Client`. It checks what holds for every call: the call ends in time, and
  * fails only for a reason that has occurred. It also checks the states of the session.
  */
-import { type Either, left, right } from 'fp-ts/lib/Either.js'
-import type { Client, ClientState, RequestOptions } from '../../../../src/client/api/index.js'
+import { type Either, isRight, left, right } from 'fp-ts/lib/Either.js'
+import type { Client, ClientState, RequestOptions, SessionOptions } from '../../../../src/client/api/index.js'
 import { isError, type ZooKeeperError } from '../../../../src/client/api/index.js'
 import { pick } from '../../../world/random.js'
 import { countEntries, countWatches, Signals } from './leaks.js'
@@ -16,12 +16,16 @@ export const CLEANUP_MS = 4000
 const PROMPT_MS = 5
 /** The number of responses that arrive slowly at the start of an outage. */
 const SLOW_RESPONSES = 3
+/** The servers have no such scheme. */
+const WRONG = { scheme: 'unknown', auth: 'secret' }
 
 export interface Call {
   /** The call as a report shows it. */
   readonly name: string
   /** A `recipe` survives connection losses, and has no default timeout. Each of several `requests` has its own timeout. */
   readonly kind: 'request' | 'requests' | 'recipe'
+  /** The path that each error must name. */
+  readonly path?: string
   /** The errors that the caller checks itself. */
   readonly codes?: readonly ZooKeeperError['code'][]
   /** By default, the application draws a signal or a timeout. */
@@ -30,10 +34,12 @@ export interface Call {
   readonly graceMs?: number
 }
 
-interface Settings {
+interface Settings extends Pick<SessionOptions, 'maxPending' | 'maxPendingBytes'> {
   readonly requestTimeoutMs: number
-  readonly maxPending: number
 }
+
+/** Each admits two requests without a path, but not three. */
+const SMALL_LIMITS = [{ maxPending: 2 }, { maxPendingBytes: 250 }] as const
 
 export class Application {
   readonly tap: Tap
@@ -70,8 +76,9 @@ export class Application {
     const { log, random } = stage
     const settings = {
       requestTimeoutMs: pick(random, [30_000, 150]),
-      maxPending: pick(random, [Infinity, Infinity, 2]),
+      ...(stage.oneIn(3) && pick(random, SMALL_LIMITS)),
     }
+    if (stage.oneIn(6)) await failToConnect(stage, name)
     for (;;) {
       const machine = new ClientMachine(stage)
       const onConnectionLost = (server: string, reason: string): void => {
@@ -87,6 +94,10 @@ export class Application {
 
   get hasEnded(): boolean {
     return this.isClosing || (this.client.state !== 'connected' && this.client.state !== 'connecting')
+  }
+
+  private get hasSmallLimit(): boolean {
+    return (this.settings.maxPending ?? this.settings.maxPendingBytes) !== undefined
   }
 
   report(clause: string, what: string): void {
@@ -113,7 +124,7 @@ export class Application {
         if (error.code === 'REQUESTTIMEOUT') return stage.loop.nowMs + PROMPT_MS >= startMs + timeoutMs
         if (this.isEndedBy(error) || call.kind === 'recipe') return this.isEndedBy(error)
         if (error.code === 'CONNECTIONLOSS') return this.interruptions > interruptions && error.outcome !== 'refused'
-        if (error.code === 'THROTTLEDOP') return error.outcome === 'refused' || settings.maxPending < Infinity
+        if (error.code === 'THROTTLEDOP') return error.outcome === 'refused' || this.hasSmallLimit
         return error.code === 'SESSIONMOVED'
       }
       if (call.codes?.includes(error.code) !== true && !isExplained())
@@ -121,6 +132,8 @@ export class Application {
           'CLIENT-CALL',
           `${call.name} fails with ${error.code} (${error.outcome}), and nothing explains that`,
         )
+      if (call.path !== undefined && error.path !== call.path)
+        this.report('CLIENT-CALL', `${call.name} fails with an error that names the path ${error.path}`)
       return left(error)
     } finally {
       cancel()
@@ -129,7 +142,8 @@ export class Application {
   }
 
   /** Returns whether the error reports the end of the session correctly. */
-  isEndedBy(error: unknown): boolean {
+  private isEndedBy(error: unknown): boolean {
+    if (this.isClosing && isError(error, 'SESSIONEXPIRED')) return true
     return this.hasEnded && isError(error, this.client.state === 'refused' ? 'AUTHFAILED' : 'SESSIONEXPIRED')
   }
 
@@ -190,9 +204,11 @@ export class Application {
   /** Sends a credential that the servers reject, which ends the session. */
   async logInWrongly(): Promise<void> {
     this.mayBeRefused = true
-    await this.call({ name: 'addAuth', kind: 'request', codes: ['AUTHFAILED'] }, (options) =>
-      this.client.addAuth('unknown', 'secret', options),
+    const result = await this.call({ name: 'addAuth', kind: 'request', codes: ['AUTHFAILED'] }, (options) =>
+      this.client.addAuth(WRONG.scheme, WRONG.auth, options),
     )
+    if (isRight(result) || (result.left.code === 'AUTHFAILED' && this.client.state !== 'refused'))
+      this.report('CLIENT-SESSION', 'the session continues after a rejected credential')
   }
 
   /**
@@ -215,12 +231,14 @@ export class Application {
 
   /** Reports a sleep of the machine. No simulated time passes, but the client must assume that its session is at risk. */
   async wake(): Promise<void> {
-    const { client, machine, stage, tap } = this
+    const { client, interruptions, machine, stage, tap } = this
+    const wasConnected = client.state === 'connected'
     this.hasSlept = true
     tap.isolate(0)
     for (const listener of machine.wakeListeners) listener(pick(stage.random, [0.7, 2]) * tap.timeoutMs)
     await stage.loop.sleep(PROMPT_MS)
-    if (client.state === 'connected') this.report('TWO-HOLDERS', 'the state stays connected after a long sleep')
+    if (wasConnected && this.interruptions === interruptions)
+      this.report('TWO-HOLDERS', 'the state stays connected after a long sleep')
   }
 
   /** A client may expire its session itself, but only after a long time without a connection. It must then do so. */
@@ -251,6 +269,18 @@ export class Application {
 
   // --- Resources
 
+  /** Checks that the limits on pending requests still count correctly. Call it while no request is pending. */
+  async checkLimits(): Promise<void> {
+    const call = { name: 'whoami', kind: 'request', options: {} } as const
+    const results = await Promise.all([1, 2, 3].map(() => this.call({ ...call }, () => this.client.whoami())))
+    const refused = results.filter((each) => !isRight(each) && each.left.code === 'THROTTLEDOP').length
+    if (refused !== Number(this.hasSmallLimit))
+      this.report(
+        'CLIENT-CALL',
+        `an idle client refuses ${refused} of 3 requests, with ${JSON.stringify(this.settings)}`,
+      )
+  }
+
   /** Describes what the client still uses. Call it once the application has stopped all its recipes and watchers. */
   findLeak(): string | undefined {
     const { client, hasEnded, machine, signals, stage } = this
@@ -263,4 +293,19 @@ export class Application {
     const leak = Object.entries(counts).find(([, count]) => count > 0)
     return leak && `${this.name}: the client keeps ${leak[0]} that nothing needs (${leak[1]})`
   }
+}
+
+/** Connects with a wrong credential, and perhaps aborts. The attempt must fail for that reason, and leave nothing running. */
+const failToConnect = async (stage: Stage, name: string): Promise<void> => {
+  const machine = new ClientMachine(stage)
+  const controller = new AbortController()
+  const [{ signal }, startMs] = [controller, stage.loop.nowMs]
+  if (stage.oneIn(2)) machine.tap.soon(() => controller.abort(), 2)
+  const error: unknown = await machine.connect({ credentials: [WRONG], signal }).catch((reason: unknown) => reason)
+  // A session can also expire while faults keep striking its login.
+  const hasWaited = stage.loop.nowMs > startMs + machine.tap.timeoutMs / 2
+  const isExplained = (signal.aborted && isError(error, 'ABORTED')) || (hasWaited && isError(error, 'CONNECTIONLOSS'))
+  if (!isError(error, 'AUTHFAILED') && !isExplained)
+    stage.log.report('CLIENT-SESSION', `${name} connects with a wrong credential, and gets ${String(error)}`)
+  if (machine.timers.size > 0) stage.log.report('CLIENT-LEAK', `${name} fails to connect, but keeps a timer`)
 }

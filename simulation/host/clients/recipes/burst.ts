@@ -92,9 +92,15 @@ class Burst {
   }
 
   /** Ends a session, or puts it at risk, in the middle of its calls. */
-  private end(application: Application): Promise<void> {
+  private async end(application: Application): Promise<void> {
     const { stage } = this
-    if (stage.oneIn(3) && stage.takeOutage()) return application.isolate()
+    if (stage.oneIn(3) && stage.takeOutage())
+      await Promise.all([application.isolate(), stage.oneIn(4) && stage.pause().then(() => application.close())])
+    else await this.endAtOnce(application)
+  }
+
+  private endAtOnce(application: Application): Promise<void> {
+    const { stage } = this
     const [text, end] = pick<readonly [string, () => Promise<void>]>(stage.random, [
       ['closes its client', () => application.close()],
       ['closes its client', () => application.close()],
@@ -112,6 +118,7 @@ class Burst {
       return what === undefined ? undefined : { clause: 'CLIENT-LEAK', what }
     }
     await this.settle(findLeak)
+    await Promise.all(this.live().map((each) => each.checkLimits()))
     await Promise.all(this.applications.map((each) => each.close()))
     await this.settle(findLeak)
   }

@@ -1,5 +1,5 @@
 /** Applications cache the changing tree, and keep a second copy from the cache's events. */
-import { isRight } from 'fp-ts/lib/Either.js'
+import { isRight, tryCatch } from 'fp-ts/lib/Either.js'
 import { BATCH_READS } from '../../../../src/client/api/cache/batch-reader.js'
 import { AUDIT_MS } from '../../../../src/client/api/cache/replica.js'
 import { type Cache, type CacheEvent, operation, permission } from '../../../../src/client/api/index.js'
@@ -143,7 +143,11 @@ class Copy {
     const { now } = this.application.stage.history
     if (cache.state !== (isOpen ? 'current' : 'closed') || cache.signal.aborted === isOpen)
       return `stays ${cache.state}`
-    if (!isOpen) return undefined
+    const reads = [() => cache.size, () => cache.get(this.root), () => cache.children(this.root), () => [...cache]]
+    if (!isOpen)
+      return reads.some((read) => isRight(tryCatch<unknown, unknown>(read, String)))
+        ? 'is closed, but answers a read'
+        : undefined
     if (feed.isActive && this.fedState !== 'current') return 'does not report that it is current'
     for (const path of this.paths) {
       const expected = this.readingOf(path)(now)

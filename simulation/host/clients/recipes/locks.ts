@@ -1,6 +1,7 @@
-/** Applications wait for a lock, try it, give up, lose it and delete each other's nodes. */
+/** Applications wait for a lock, try it, give up, lose it and have their nodes deleted. */
 import { isRight } from 'fp-ts/lib/Either.js'
 import { isError, type Lock } from '../../../../src/client/api/index.js'
+import { CONTAINER_OWNER } from '../../../../src/service/stat.js'
 import { pick } from '../../../world/random.js'
 import { type Application, CLEANUP_MS } from './application.js'
 import type { Exercise, Problem } from './exercise.js'
@@ -21,7 +22,7 @@ export const findOverlap = (earlier: Lock, later: Lock): string | undefined => {
 export class Locks implements Exercise {
   private readonly applications = new Set<Application>()
   private readonly grants = new Map<string, readonly Lock[]>()
-  /** The nodes that another application has tried to delete. Their holders lose the guarantee. */
+  /** The nodes that a rival has tried to delete. Their holders lose the guarantee. */
   private readonly deposed = new Set<string>()
 
   constructor(private readonly stage: Stage) {}
@@ -36,10 +37,7 @@ export class Locks implements Exercise {
       if (stage.oneIn(2)) await this.takeTurn(application, path, 'try')
     }
     const takeTwoAtOnce = () => Promise.all([1, 2].map(() => this.takeTurn(application, path, 'wait')))
-    await Promise.all([
-      stage.oneIn(5) ? takeTwoAtOnce() : takeTurns(),
-      stage.oneIn(5) && this.depose(application, path),
-    ])
+    await Promise.all([stage.oneIn(5) ? takeTwoAtOnce() : takeTurns(), stage.oneIn(4) && this.depose(path)])
   }
 
   findProblem(): Problem | undefined {
@@ -56,13 +54,9 @@ export class Locks implements Exercise {
     const { acl, history, log } = this.stage
     const { client } = application
     const start = history.now
-    const call = {
-      name: `lock(${path})`,
-      kind: 'recipe',
-      graceMs: CLEANUP_MS,
-      codes: how === 'try' ? ['LOCKBUSY' as const] : [],
-    } as const
-    const result = await application.call(call, (options) =>
+    const call = { name: `lock(${path})`, kind: 'recipe', graceMs: CLEANUP_MS } as const
+    const trying = { codes: ['LOCKBUSY'], options: { signal: application.drawController().signal } } as const
+    const result = await application.call(how === 'try' ? { ...call, ...trying } : call, (options) =>
       client.lock(path, { ...options, acl, ...(how === 'try' && { timeoutMs: 0 }) }),
     )
     if (isRight(result)) {
@@ -84,6 +78,8 @@ export class Locks implements Exercise {
       return application.report('TWO-HOLDERS', `${lock.path} with the token ${lock.token} has never led the queue`)
     if (isProtected && [ROOT, path, lock.path].some((each) => history.node(each, at)?.acl[0]?.id.scheme !== 'digest'))
       application.report('CLIENT-CALL', `${lock.path} or one of its parents lacks the requested ACL`)
+    if (history.node(path, at)?.stat.ephemeralOwner !== CONTAINER_OWNER)
+      application.report('CLIENT-LEAK', `${path} is no container, so it will outlast its last contender`)
     const earlier = this.grants.get(path) ?? []
     this.grants.set(path, [...earlier, lock])
     for (const each of this.deposed.has(lock.path) ? [] : earlier) {
@@ -131,15 +127,14 @@ export class Locks implements Exercise {
   }
 
   /** Deletes the node of the holder or of a waiter, as an operator might. */
-  private async depose(application: Application, path: string): Promise<void> {
+  private async depose(path: string): Promise<void> {
     const { history, loop, random } = this.stage
     await loop.waitFor(() => this.queueAt(path, history.now).length > 1, 1000)
     const [first, ...others] = this.queueAt(path, history.now)
     if (first === undefined) return
     const node = pick(random, [first, ...others])
     this.deposed.add(node)
-    const call = { name: `delete(${node})`, kind: 'request', codes: ['NONODE'] } as const
-    await application.call(call, (options) => application.client.delete(node, options))
+    await this.stage.interfere((rival) => rival.delete(node))
   }
 
   /** Returns the paths of the contenders' nodes, in the order of their creation. */

@@ -30,8 +30,8 @@ export class Services implements Exercise {
 
   constructor(private readonly stage: Stage) {}
 
-  /** One application per round acts as the operator. */
-  async play(operator: Application, round: number): Promise<void> {
+  /** The first application of each round waits for the service. */
+  async play(application: Application, round: number): Promise<void> {
     if (round === this.round) return
     this.round = round
     const { acl, history } = this.stage
@@ -41,8 +41,8 @@ export class Services implements Exercise {
       this.report(`register returns before it has created ${MEMBER}`)
     const leaderPath = (): string | undefined => (this.lock?.signal.aborted === false ? this.lock.path : undefined)
     await Promise.all([
-      this.disturb(operator, this.registered, () => MEMBER),
-      this.disturb(operator, this.elected, leaderPath),
+      this.disturb(application, this.registered, () => MEMBER),
+      this.disturb(application, this.elected, leaderPath),
     ])
   }
 
@@ -101,14 +101,14 @@ export class Services implements Exercise {
 
   /** Deletes a service's node or cuts its session off, and waits until a connected session of the service has one again. */
   private async disturb(
-    operator: Application,
+    application: Application,
     sessions: readonly Session[],
     pathOf: () => string | undefined,
   ): Promise<void> {
     const { stage } = this
     const findOwner = (): Session | undefined => this.ownerOf(sessions, pathOf())
     const awaitOwner = () =>
-      operator.call(
+      application.call(
         { name: `the wait for the node of a service (${pathOf() ?? ELECTION})`, kind: 'recipe', options: {} },
         () => stage.loop.waitFor(() => findOwner() !== undefined, Infinity),
       )
@@ -117,10 +117,7 @@ export class Services implements Exercise {
     if (tap !== undefined && stage.oneIn(4) && stage.takeOutage()) {
       tap.isolate(2 * tap.timeoutMs)
       await stage.loop.sleep(tap.timeoutMs)
-    } else if (stage.oneIn(2)) {
-      const call = { name: `delete(${path})`, kind: 'request', codes: ['NONODE', 'NOTEMPTY'] } as const
-      await operator.call(call, (options) => operator.client.delete(path, options))
-    }
+    } else if (stage.oneIn(2)) await stage.interfere((rival) => rival.delete(path))
     await awaitOwner()
   }
 

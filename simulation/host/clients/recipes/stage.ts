@@ -1,5 +1,5 @@
 /** What the applications of one burst share, and how each of them connects. */
-import type { Acl, Client, SessionOptions } from '../../../../src/client/api/index.js'
+import { type Acl, type Client, isError, type SessionOptions } from '../../../../src/client/api/index.js'
 import { establish, transportOver } from '../../../../src/client/shell/transport.js'
 import { limits } from '../../../../src/configuration/limits.js'
 import { isBefore, ZERO } from '../../../../src/core/zxid.js'
@@ -29,6 +29,7 @@ export class Stage {
   readonly acl: readonly Acl[]
   /** An outage takes a session timeout, so a burst has only one. */
   private hasHadOutage = false
+  private rival: { readonly tap: Tap; readonly client: Promise<Client> } | undefined
 
   constructor(
     readonly ensemble: Ensemble,
@@ -67,6 +68,18 @@ export class Stage {
     return this.loop.sleep(pick(this.random, [0.1, 2, 10, 50]))
   }
 
+  /** Acts through a client that no fault strikes, so that the action falls into a gap of a recipe. It may fail. */
+  async interfere(action: (rival: Client) => Promise<unknown>): Promise<void> {
+    if (this.rival === undefined) {
+      const machine = new ClientMachine(this, new Aim(this.random))
+      this.rival = { tap: machine.tap, client: machine.connect({}) }
+    }
+    this.rival.tap.unpromptedRequests = 0
+    await this.rival.client.then(action).catch((error: unknown) => {
+      if (!isError(error)) throw error
+    })
+  }
+
   /** Returns true if the caller may cause the outage of this burst now. */
   takeOutage(): boolean {
     if (this.hasHadOutage || !this.aim.isOn) return false
@@ -83,8 +96,12 @@ export class ClientMachine {
   /** The client's functions that learn of a sleep of the machine. */
   readonly wakeListeners = new Set<(missedMs: number) => void>()
 
-  constructor(private readonly stage: Stage) {
-    this.tap = new Tap(stage)
+  constructor(
+    private readonly stage: Stage,
+    aim = stage.aim,
+  ) {
+    const { log, loop, network, random } = stage
+    this.tap = new Tap({ aim, log, loop, network, random })
   }
 
   /** Does what `connect` does on Node. */
@@ -94,7 +111,7 @@ export class ClientMachine {
     const members = shuffle(random, ensemble.members())
     const servers = members.map(({ machine }) => ({ host: machine.node[key], port: PORTS.client }))
     const credentials = isProtected ? [{ scheme: 'digest', auth: `${USER}:password` }] : []
-    const options = { sessionTimeoutMs: pick(random, [2000, 4000]), credentials, ...given }
+    const options = { sessionTimeoutMs: pick(random, [3000, 5000]), credentials, ...given }
     const host = {
       clock: this.clock,
       limits: { ...limits, ...ensemble.schedule.limits },

@@ -15,12 +15,12 @@ import { TcpSocket } from '../../system/tcp-socket.js'
 import type { Aim, RequestFault } from './aim.js'
 
 const LENGTH_BYTES = 4
-const XID = { event: -1, ping: -2 } as const
+const XID = { event: -1, ping: -2, setWatches: -8 } as const
 /** A larger request costs its connection, as it does above a server's `jute.maxbuffer`. */
 export const MAX_REQUEST_BYTES = 4000
 
 /** No recipe needs this many requests to handle one event in the small trees of a burst. */
-const MAX_UNPROMPTED_REQUESTS = 100
+const MAX_UNPROMPTED_REQUESTS = 300
 
 const WRITES: readonly Request['op'][] = ['create', 'setData', 'delete', 'multi', 'setACL']
 
@@ -104,8 +104,8 @@ class Line {
   private hasResumedWork = false
   /** The times at which the client has sent the requests that have no response yet. */
   private readonly sentAtMs: number[] = []
-  /** The faults that wait for a response, by xid. */
-  private readonly faults = new Map<number, RequestFault>()
+  /** The fault of each request that waits for its response, by xid. Several requests can have one reserved xid. */
+  private readonly faults = new Map<number, (RequestFault | undefined)[]>()
 
   constructor(
     private readonly tap: Tap,
@@ -179,9 +179,10 @@ class Line {
     if (fault === 'loseRequest') return this.cut()
     if (fault === 'strandRequest') return this.strand(frame)
     if (fault === 'delayRequest') await this.delay()
-    // No server throttles a login or the end of a session, and the responses to a reserved xid look alike.
-    const isThrottled = fault === 'throttle' && xid > 0 && request.op !== 'closeSession'
-    if (fault !== undefined && (fault !== 'throttle' || isThrottled)) this.faults.set(xid, fault)
+    const isThrottled = fault === 'throttle' && request.op !== 'auth' && request.op !== 'closeSession'
+    // A client must leave a server that has not restored its watches.
+    this.isDisturbed ||= isThrottled && xid === XID.setWatches
+    this.faults.set(xid, [...(this.faults.get(xid) ?? []), fault === 'throttle' && !isThrottled ? undefined : fault])
     // A harmless request keeps the place of the refusal among the responses.
     this.forward(isThrottled ? encoded(encodeClientRequest, { xid, request: { op: 'whoAmI' } }) : frame)
   }
@@ -227,8 +228,7 @@ class Line {
     if (this.isCut) return
     const xid = this.hasSession ? frame.readInt32BE(LENGTH_BYTES) : undefined
     const isUnasked = xid === undefined || xid === XID.event
-    const fault = isUnasked ? aim.strikes(`frame ${xid}`) && 'loseResponse' : this.faults.get(xid)
-    if (xid !== undefined) this.faults.delete(xid)
+    const fault = isUnasked ? aim.strikes(`frame ${xid}`) && 'loseResponse' : this.faults.get(xid)?.shift()
     if (xid !== XID.ping) tap.count()
     if (isUnasked || fault === 'throttle') tap.unpromptedRequests = 0
     if (fault === 'loseResponse' || fault === 'delayResponse') await this.delay()

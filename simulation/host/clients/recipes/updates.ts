@@ -1,6 +1,13 @@
-/** Applications update one node, which they also delete and create again. Rivals often write equal bytes. */
+/** Applications update one node, which a rival also changes at the worst moments. They often write equal bytes. */
 import { isLeft, isRight } from 'fp-ts/lib/Either.js'
-import { type NodeContent, operation, type ZooKeeperError } from '../../../../src/client/api/index.js'
+import {
+  type ClientState,
+  type MultiOperation,
+  type NodeContent,
+  operation,
+  type ZooKeeperError,
+} from '../../../../src/client/api/index.js'
+import { pick } from '../../../world/random.js'
 import type { Application } from './application.js'
 import type { Exercise, Problem } from './exercise.js'
 import type { Stage } from './stage.js'
@@ -38,7 +45,7 @@ export class Updates implements Exercise {
       isOversized ? 'x'.repeat(MAX_REQUEST_BYTES) : stage.oneIn(4) ? null : 'a',
     )
     if (stage.oneIn(2)) await first
-    await Promise.all([first, this.update(application, path, 'ab'), stage.oneIn(4) && this.reset(application, path)])
+    await Promise.all([first, this.update(application, path, 'ab')])
   }
 
   /** A write may take effect after its call has ended, so this check covers all calls so far. */
@@ -52,17 +59,26 @@ export class Updates implements Exercise {
   }
 
   private async update(application: Application, path: string, data: string | null): Promise<void> {
-    const { acl, history, log } = this.stage
+    const { stage } = this
+    const { acl, history, log } = stage
     const earlier = this.updates.filter((each) => each.application === application && each.path === path)
     const update: Update = { application, path, data, start: history.now }
     const report = (what: string): void => application.report('ONE-UPDATE', `${nameOf(update)} ${what}`)
     this.updates.push(update)
+    const rivals: Promise<void>[] = []
+    const ended = new AbortController()
+    // The node changes while the client is away, or between the read and the write.
+    const onStateChange = (state: ClientState): void => {
+      if (state === 'connecting' && update.input !== undefined && !stage.oneIn(3)) rivals.push(this.interfere(update))
+    }
+    application.client.onStateChange(onStateChange, { signal: ended.signal })
     const change = (node: NodeContent | undefined): string | null => {
       const content = showContent(node)
       const at = history.find(update.input?.at ?? update.start, (each) => history.content(path)(each) === content)
       if (at === undefined) report(`gets ${content}, which the node has not held since the call began`)
       if (earlier.some(({ outcome }) => outcome === undefined)) report('overtakes an earlier update of its client')
       update.input = { content, czxid: node?.stat.czxid, at: at ?? 0 }
+      if (stage.oneIn(8)) rivals.push(this.interfere(update))
       return data
     }
     const call = {
@@ -73,12 +89,14 @@ export class Updates implements Exercise {
     const result = await application.call(call, (options) =>
       application.client.update(path, change, { ...options, acl }),
     )
+    ended.abort()
     update.outcome = isRight(result) ? 'applied' : result.left.outcome
     if (isRight(result) && result.right !== data) report('returns other data')
     if (isLeft(result) && !this.isJustified(update, result.left))
       report(`fails with ${result.left.code} (${result.left.outcome}), although it could have continued`)
     if (update.outcome === 'unknown' && this.writesOf(update).length > 0)
       log.reach('an applied update has an unknown outcome')
+    await Promise.all(rivals)
   }
 
   private isJustified(update: Update, { code, outcome }: ZooKeeperError): boolean {
@@ -124,15 +142,22 @@ export class Updates implements Exercise {
       .filter((at) => history.authorOf(at) === application.client.sessionId && history.text(path, at) === (data ?? ''))
   }
 
-  /** Deletes the node, and perhaps creates it again, so that its versions repeat. */
-  private async reset(application: Application, path: string): Promise<void> {
-    const { stage } = this
-    const operations = [operation.delete(path), operation.create(path, 'new', { acl: stage.acl })].slice(
-      0,
-      stage.random.between(1, 2),
+  /** Writes equal or other bytes, deletes the node, or creates it again so that its versions repeat. */
+  private interfere({ data, path }: Update): Promise<void> {
+    const { acl, history, random } = this.stage
+    const bytes = pick(random, [data?.slice(0, 2) ?? '', 'b', 'ba'])
+    const [create, set, remove] = [
+      operation.create(path, bytes, { acl }),
+      operation.set(path, bytes),
+      operation.delete(path),
+    ]
+    const isMissing = history.node(path) === undefined
+    const operations = pick<readonly MultiOperation[]>(
+      random,
+      isMissing
+        ? [[create], [create, set], [create, remove]]
+        : [[set], [set, set], [remove], [remove, create], [remove, create, set]],
     )
-    await stage.pause()
-    const call = { name: `multi on ${path}`, kind: 'request', codes: ['NONODE'] } as const
-    await application.call(call, (options) => application.client.multi(operations, options))
+    return this.stage.interfere((rival) => Promise.allSettled(operations.map((each) => rival.multi([each]))))
   }
 }

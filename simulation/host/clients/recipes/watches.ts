@@ -114,7 +114,7 @@ export class Watches implements Exercise {
       this.checkEvent(watch, event, isDue)
       watch.state = 'ended'
     }
-    const call = { name, kind: 'request', codes: ['NONODE'], options: { signal: controller.signal } } as const
+    const call = { name, path, kind: 'request', codes: ['NONODE'], options: { signal: controller.signal } } as const
     const result = await application.call(call, (options) =>
       send(application.client, path, { ...options, watch: watcher }),
     )
@@ -155,7 +155,7 @@ export class Watches implements Exercise {
       else if (readAt.has(event.path)) readAt.set(event.path, history.now)
       if (event.type === 'SessionEnded') watch.state = 'ended'
     }
-    const call = { name: watch.name, kind: 'request', options: { signal: watch.controller.signal } } as const
+    const call = { name: watch.name, path, kind: 'request', options: { signal: watch.controller.signal } } as const
     const result = await application.call(call, (options) =>
       application.client.addWatch(path, watcher, { ...options, recursive }),
     )
@@ -175,7 +175,7 @@ export class Watches implements Exercise {
     )
     const mustExist = removed.some(isActive)
     for (const each of removed) each.state = 'doubtful'
-    const call = { name: `removeWatches(${path})`, kind: 'request', codes: ['NOWATCHER'] } as const
+    const call = { name: `removeWatches(${path})`, path, kind: 'request', codes: ['NOWATCHER'] } as const
     const result = await application.call(call, (options) => application.client.removeWatches(path, 'any', options))
     if (isRight(result)) for (const each of removed) each.state = 'ended'
     else if (result.left.code === 'NOWATCHER' && result.left.outcome === 'unsent' && mustExist)
