@@ -27,24 +27,26 @@ const run = (recipes: readonly Recipe[], seed: number) =>
     losesResponses: true,
   })
 
-const SEEDS = [1, 2, 3, 4]
+/** A test stops at the first seed that suffices. */
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]
+
+const SITUATIONS = [
+  'a holder loses its lock',
+  'an applied update has an unknown outcome',
+  'a persistent watch is restored',
+  'a cache becomes stale',
+  'the session of an application expires',
+]
 
 it('accepts the real client, and reaches the situations of each recipe', async () => {
   const reached: string[] = []
-  for (const seed of SEEDS.slice(0, 2)) {
+  for (const seed of SEEDS) {
+    if (SITUATIONS.every((each) => reached.includes(each))) break
     const result = await run(RECIPES, seed)
     expect(result.violation).toBeUndefined()
     reached.push(...result.reached)
   }
-  expect(reached).toEqual(
-    expect.arrayContaining([
-      'a holder loses its lock',
-      'an applied update has an unknown outcome',
-      'a persistent watch is restored',
-      'a cache becomes stale',
-      'the session of an application expires',
-    ]),
-  )
+  expect(reached).toEqual(expect.arrayContaining(SITUATIONS))
 })
 
 type Method = (...values: never[]) => unknown

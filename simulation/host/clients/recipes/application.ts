@@ -76,7 +76,7 @@ export class Application {
     const { log, random } = stage
     const settings = {
       requestTimeoutMs: pick(random, [30_000, 150]),
-      ...(stage.oneIn(3) && pick(random, SMALL_LIMITS)),
+      ...(stage.oneIn(3) && pick<Partial<Settings>>(random, SMALL_LIMITS)),
     }
     if (stage.oneIn(6)) await failToConnect(stage, name)
     for (;;) {

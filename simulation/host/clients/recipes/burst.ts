@@ -23,7 +23,7 @@ import { Writes } from './writes.js'
 
 const APPLICATIONS = 3
 const ROUNDS = 3
-/** The delay on the links of one member, so that its clients read an outdated tree. */
+/** The delay on the links of one learner, so that its clients read an outdated tree. */
 const LAG_MS = 20
 /** Exceeds the pause before a recipe's retry, so a client that polls is never quiet for this long. */
 const QUIET_MS = 250
@@ -62,8 +62,8 @@ class Burst {
   async run(): Promise<void> {
     const { ensemble, history, random } = this.stage
     ensemble.hooks.push(history)
-    const members = ensemble.members()
-    for (const link of ensemble.linksOf(members[random.below(members.length)]?.id))
+    const learners = ensemble.members().filter(({ state }) => state?.service.kind !== 'Leader')
+    for (const link of ensemble.linksOf(learners[random.below(learners.length)]?.id))
       link.distanceMs = Math.max(link.distanceMs, LAG_MS)
     for (let round = 0; round < ROUNDS; round += 1) await this.inTime(this.play(round))
     await this.inTime(this.finish())
@@ -76,7 +76,8 @@ class Burst {
   private async play(round: number): Promise<void> {
     const { stage } = this
     stage.log.note('helpful', `the applications begin round ${round + 1}`)
-    stage.aim.isOn = stage.isFaulty
+    // A reconnect can also repair a recipe that has started wrongly.
+    stage.aim.isOn = stage.isFaulty && (round > 0 || !stage.oneIn(4))
     const open = () => Application.open(stage, `application ${(this.names += 1)}`)
     this.applications.push(...(await Promise.all(Array.from({ length: APPLICATIONS - this.live().length }, open))))
     const live = this.live()
@@ -135,7 +136,8 @@ class Burst {
       if (!isQuiet) continue
       const problem = this.exercises.map((each) => each.findProblem()).find((each) => each !== undefined) ?? findOther()
       if (problem === undefined) return
-      if (quietMs >= STALE_MS) return log.report(problem.clause, problem.what)
+      // A report ends the run.
+      if (quietMs >= STALE_MS) log.report(problem.clause, problem.what)
     }
   }
 

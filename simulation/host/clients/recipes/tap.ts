@@ -176,7 +176,10 @@ class Line {
       tap.surroundings.log.report('CLIENT-LEAK', `a client keeps sending ${request.op} without a call or an event`)
     tap.count()
     const fault = frame.length > MAX_REQUEST_BYTES ? 'loseRequest' : this.faultOf(request)
-    if (fault === 'loseRequest') return this.cut()
+    if (fault === 'loseRequest') {
+      this.cut()
+      return
+    }
     if (fault === 'strandRequest') return this.strand(frame)
     if (fault === 'delayRequest') await this.delay()
     const isThrottled = fault === 'throttle' && request.op !== 'auth' && request.op !== 'closeSession'
@@ -232,7 +235,10 @@ class Line {
     if (xid !== XID.ping) tap.count()
     if (isUnasked || fault === 'throttle') tap.unpromptedRequests = 0
     if (fault === 'loseResponse' || fault === 'delayResponse') await this.delay()
-    if (fault === 'loseResponse') return this.cut()
+    if (fault === 'loseResponse') {
+      this.cut()
+      return
+    }
     if (this.responseIntervalMs > 0 && !this.socket.destroyed) await loop.sleep(this.responseIntervalMs)
     if (xid === undefined) this.recordSession(frame.readInt32BE(2 * LENGTH_BYTES))
     if (xid !== XID.event && this.isLate(this.sentAtMs.shift())) this.isDisturbed = true

@@ -14,7 +14,7 @@ import type { Stage } from './stage.js'
 import { MAX_REQUEST_BYTES } from './tap.js'
 import { type Instant, MISSING, showContent } from './tree-history.js'
 
-const PARENT = '/counter'
+const ROOT = '/counter'
 
 /** One call of `update`. No other call of its session writes the same data to its path. */
 interface Update {
@@ -34,10 +34,10 @@ export class Updates implements Exercise {
 
   constructor(private readonly stage: Stage) {}
 
-  /** Each round has a new path, so that the updates also race to create it. */
+  /** Each round has a new parent, so that the updates also race to create it. Some have a path to themselves. */
   async play(application: Application, round: number): Promise<void> {
     const { stage } = this
-    const path = `${PARENT}/n${round}`
+    const path = `${ROOT}/${stage.oneIn(3) ? `solo${this.updates.length}` : `round${round}`}/n`
     const isOversized = stage.aim.isOn && stage.oneIn(20)
     const first = this.update(
       application,
@@ -45,6 +45,8 @@ export class Updates implements Exercise {
       isOversized ? 'x'.repeat(MAX_REQUEST_BYTES) : stage.oneIn(4) ? null : 'a',
     )
     if (stage.oneIn(2)) await first
+    // The application's server may not have this write yet when the next update begins.
+    if (stage.oneIn(2)) await this.interfere({ data: 'a', path })
     await Promise.all([first, this.update(application, path, 'ab')])
   }
 
@@ -123,7 +125,7 @@ export class Updates implements Exercise {
     if (write === undefined) return outcome === 'applied' ? 'succeeds without a write' : undefined
     if (repeated.length > 0) return `writes ${1 + repeated.length} times`
     if (outcome !== 'applied' && outcome !== 'unknown') return `writes, although its outcome is ${outcome}`
-    if (isProtected && [PARENT, path].some((each) => history.node(each, write)?.acl[0]?.id.scheme !== 'digest'))
+    if (isProtected && [ROOT, path].some((each) => history.node(each, write)?.acl[0]?.id.scheme !== 'digest'))
       return 'omits the requested ACL'
     const replaced = history.content(path)(write - 1)
     // ZooKeeper checks only the version, so a write can hit a node that was created again. The call must then say so.
@@ -143,7 +145,7 @@ export class Updates implements Exercise {
   }
 
   /** Writes equal or other bytes, deletes the node, or creates it again so that its versions repeat. */
-  private interfere({ data, path }: Update): Promise<void> {
+  private interfere({ data, path }: Pick<Update, 'data' | 'path'>): Promise<void> {
     const { acl, history, random } = this.stage
     const bytes = pick(random, [data?.slice(0, 2) ?? '', 'b', 'ba'])
     const [create, set, remove] = [

@@ -122,8 +122,10 @@ export class Watches implements Exercise {
     if (isLeft(result) && !isError(result.left, 'NONODE')) return
     const value = isRight(result) ? result.right : MISSING
     const at = history.find(this.positions.get(application) ?? 0, (each) => reading(each) === value)
-    if (at === undefined)
-      return application.report('CLIENT-VIEW', `${name} returns ${value}, which is outdated or wrong`)
+    if (at === undefined) {
+      application.report('CLIENT-VIEW', `${name} returns ${value}, which is outdated or wrong`)
+      return
+    }
     this.positions.set(application, (readAt = at))
     watch.result = value
     watch.isBehind = () => reading(history.now) !== value
@@ -197,6 +199,11 @@ export class Watches implements Exercise {
     const isWatching = !controller.signal.aborted && (state === 'active' || state === 'doubtful')
     if (!isWatching || !(type === 'SessionEnded' ? application.hasEnded : isDue))
       application.report('CLIENT-VIEW', `the watcher of ${name} gets a needless ${type} for ${path}`)
+    // One watcher may remove another, which must then miss even this event.
+    const other = this.watches.findLast(
+      (each) => each.application === application && each.path === path && isActive(each),
+    )
+    if (other?.controller !== controller && this.stage.oneIn(3)) other?.controller.abort()
   }
 }
 
