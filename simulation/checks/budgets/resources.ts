@@ -48,6 +48,10 @@ const FIXED_LIMITS: Readonly<Record<string, number>> = {
   'state.trust.digests': MAX_DIGESTS,
 }
 
+/** A limit also covers the arrays inside its collection. */
+const fixedLimitOf = (path: string): number | undefined =>
+  Object.entries(FIXED_LIMITS).find(([name]) => path.startsWith(name))?.[1]
+
 /**
  * Describes a collection that is too large for an idle server, if there is one. No collection then needs more than one
  * element per server, session or client connection.
@@ -58,7 +62,7 @@ export const findExcess = ({ servers }: Context, { id, server, clients }: Activi
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return undefined
     if (USER_DATA.some((name) => path.endsWith(`.${name}`))) return undefined
     const size = 'size' in value ? value.size : 'length' in value && value.length
-    if (typeof size === 'number' && size > (FIXED_LIMITS[path] ?? limit))
+    if (typeof size === 'number' && size > (fixedLimitOf(path) ?? limit))
       return `server ${id} is idle, but keeps ${size} elements in ${path}`
     for (const [name, part] of isMap(value) ? value.entries() : Object.entries(value)) {
       const excess = search(part, `${path}.${String(name)}`)
