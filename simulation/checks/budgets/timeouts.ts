@@ -77,9 +77,10 @@ export const checkTimeouts = ({ nodeOf, report }: Context, step: ObservedStep): 
     if (timers?.isSet(name) === true) {
       if (!roles.includes(role.kind)) report(clause, `server ${own.id} keeps the timer ${name} of an earlier role`)
     } else if (isNeeded(role, step)) report(clause, `server ${own.id} is waiting but has not set the timer ${name}`)
-    for (const change of timerEffects)
-      if (change.kind === 'SetTimer' && change.timer === name && ms !== undefined && change.afterMs !== ms)
-        report(clause, `server ${own.id} sets the timer ${name} to ${change.afterMs} ms instead of ${ms} ms`)
+    // One step can set a timer in one role and cancel it in the next, as when a follower succeeds a removed leader.
+    const change = timerEffects.findLast(({ timer }) => timer === name)
+    if (change?.kind === 'SetTimer' && ms !== undefined && change.afterMs !== ms)
+      report(clause, `server ${own.id} sets the timer ${name} to ${change.afterMs} ms instead of ${ms} ms`)
   }
   const isRetry = event.kind === 'TimerFired' && event.timer === 'learner.reconnect'
   if (isRetry && !effects.some(({ kind }) => kind === 'Connect'))

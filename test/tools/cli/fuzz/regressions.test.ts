@@ -1,4 +1,4 @@
-/** Replays schedules in which fuzzing found bugs that are now fixed. */
+/** Replays schedules in which fuzzing found bugs that are now fixed, in the servers or in the checks. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
 import { runHostSchedule } from '../../../../simulation/host/run.js'
@@ -18,6 +18,10 @@ const tokens = [
   [
     'an incomplete server rejects a unanimous vote for a history that its candidate has lost',
     'zab1.tZFBboQwDEXv8teRGgIM4Ht0VXWRAc8QFRImCXSBuHuVqVrBouy6jJ_fjy2vuBl7Zz95YyOoKKtClmVZCCwusg-gXMBdA_vl-coE2sGwjd-kdbNNba-BO1ChmqK5VKqRAoFTJVeXum7qTKXWcdS2C6C3FR_GdiDobtG2ZQiMAVRJuYlf1nodeqSg9DUo27Gjl8mD6Pkxc4j4mRQkBXQbjbOgFW56hrOOyZ907EF40RBY9DAzSG7_FXYcu9yR22Cm3a5KwHOIzuvrwKDoZxb47NkzCMHqKfQu4m8_P_MHd8dhwxC1j3v7lGanVJ1caXvfvgA',
+  ],
+  [
+    'a follower sets a timer, and succeeds its removed leader in the same step',
+    'zab1.Vc4xbsMwDIXhu7yZg6ygEaoztFs3w4MrMwaRiCok2kBh-O6BgwRox38g37fhIjpz_amihhg6H1z3dnaEtRjXhugJ5btxXR_lCOkmrNYQO0LlVPQi81JHk6KIVhcmNOYJ0Yfu7N37KQSCSeayHFcbTNL1SzJ_Ht-dI4iKfUgWO5rQfjU987QTUsl51Kkh9huuohPin13GS_TAvdT98I995I3HVXRG7P2wD_sd',
   ],
 ] as const
 
