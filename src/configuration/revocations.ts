@@ -19,11 +19,13 @@ export const NO_REVOCATIONS: Revocations = new Map()
 /** Release 0.2.0 takes a block with this ending for a corrupt certificate, so it cannot start and ignore the revocation. */
 const LABEL = 'ZAB REVOKED CERTIFICATE'
 
+const BLOCK = /^[ \t]*-----BEGIN ZAB REVOKED CERTIFICATE-----[^-]*-----END ZAB REVOKED CERTIFICATE-----\r?\n?/gm
+
 /** The key under which a server reports its revocations among the settings that all servers should share. */
 export const REVOKED_KEY = 'revokedClients'
 
 /** Returns the latest generation of each name. */
-export const mergeRevocations = (...all: readonly Revocations[]): Revocations =>
+export const mergeRevocations = (all: readonly Revocations[]): Revocations =>
   new Map(all.flatMap((each) => [...each]).toSorted(([, one], [, other]) => one - other))
 
 /** Returns the revocations that `known` lacks. */
@@ -68,12 +70,11 @@ export const revocationsIn = (pem: string): Revocations | undefined => {
   const valid = all.filter((each) => each !== undefined)
   // A damaged first line hides its block, but not the last line.
   const labels = withoutComments(pem).split(LABEL).length - 1
-  return valid.length === all.length && labels === 2 * all.length ? mergeRevocations(...valid) : undefined
+  return valid.length === all.length && labels === 2 * all.length ? mergeRevocations(valid) : undefined
 }
 
 /** Deletes the revocations from a PEM file, and keeps all other text. */
-export const withoutRevocations = (pem: string): string =>
-  pem.replaceAll(new RegExp(`^[ \\t]*-----BEGIN ${LABEL}-----[^-]*-----END ${LABEL}-----\\r?\\n?`, 'gm'), '')
+export const withoutRevocations = (pem: string): string => pem.replaceAll(BLOCK, '')
 
 /** "zab" in ASCII. With the unusual length of 19 bytes, it tells these serial numbers from random ones. */
 const SERIAL_MARK = '7a6162'

@@ -37,14 +37,18 @@ export class Editor {
     const [zooCfg, store] = [`server.${server}/zoo.cfg`, `server.${server}/authority.pem`]
     const line = `${ADDED}=${5000 + (this.count += 1)}\n`
     const authority = `-----BEGIN CERTIFICATE-----\n${btoa(`authority ${this.count}`)}\n-----END CERTIFICATE-----\n`
-    const sourceWith = (name: string, text: string): Directory => new Map(before).set(name, before.get(name) + text)
+    const sourceWith = (name: string, text: string): Directory =>
+      new Map(before).set(name, `${before.get(name)}${text}`)
     switch (kind) {
       case 'commonSetting':
-        return this.change(SETTINGS, (text) => text + line)
+        this.change(SETTINGS, (text) => text + line)
+        return undefined
       case 'ownSetting':
-        return this.change(SETTINGS, (text) => `${text}server.${server}.${line}`)
+        this.change(SETTINGS, (text) => `${text}server.${server}.${line}`)
+        return undefined
       case 'authority':
-        return this.change(TRUSTED, (text) => text + authority)
+        this.change(TRUSTED, (text) => text + authority)
+        return undefined
       case 'oldCopy':
         for (const name of [zooCfg, store]) this.change(name, (text) => this.folders.original.get(name) ?? text)
         return undefined
@@ -52,7 +56,8 @@ export class Editor {
         for (const name of [zooCfg, store]) this.change(name, (text) => `${text}# José\n`.replaceAll(/\r?\n/g, '\r\n'))
         return undefined
       case 'serverLine':
-        return this.change(zooCfg, (text) => text.replace(':participant', ''))
+        this.change(zooCfg, (text) => text.replace(':participant', ''))
+        return undefined
       case 'folderSetting':
         this.change(zooCfg, (text) => text + line)
         return sourceWith(SETTINGS, `server.${server}.${line}`)
@@ -74,12 +79,12 @@ export class Editor {
   /** Follows one of the two printed remedies. */
   private async resolve({ isDiscarded, kind }: Edit, wanted: Directory, attempt: Attempt): Promise<void> {
     const { ensemble, workstation } = this
-    const report = (fault: string): void => ensemble.log.report('ZAB-FOLDERS', `after the edit ${kind}, ${fault}`)
     const edited = workstation.directory
     const refusal = await attempt()
-    if (refusal === undefined) return report('the next command does not refuse')
+    if (refusal === undefined) this.report(kind, 'the next command does not refuse')
     if (JSON.stringify([...workstation.directory]) !== JSON.stringify([...edited]))
-      return report('a refusal changes files')
+      this.report(kind, 'a refusal changes files')
+    if (refusal === undefined) return
     ensemble.log.reach('an edit of a folder stops a command')
     if (isDiscarded) {
       for (const [, name = ''] of refusal.matchAll(new RegExp(`^  rm ${OUT}/(.*)`, 'gm'))) await this.remove(name)
@@ -91,11 +96,15 @@ export class Editor {
       this.change(name, (text) => text + lines)
     for (const { id } of foldersIn(edited))
       if (JSON.stringify(wantedBy(workstation.directory, id)) !== JSON.stringify(wantedBy(wanted, id)))
-        report(`the remedy gives server ${id} other values than the operator wants`)
+        this.report(kind, `the remedy gives server ${id} other values than the operator wants`)
+  }
+
+  private report(kind: Edit['kind'], fault: string): void {
+    this.ensemble.log.report('ZAB-FOLDERS', `after the edit ${kind}, ${fault}`)
   }
 
   /** Edits a file, if it exists. */
-  private change(name: string, edit: (text: string) => string): undefined {
+  private change(name: string, edit: (text: string) => string): void {
     const text = this.workstation.directory.get(name)
     if (text !== undefined) this.workstation.machine.disk.put(`${OUT}/${name}`, new TextEncoder().encode(edit(text)))
   }

@@ -129,7 +129,7 @@ export const membersOf = (live: LiveEnsemble): LiveMembers => ({
   // The servers know later ids if the directory is an old copy.
   lastId: lastIdIn(live),
   sessionKeyIds: live.leader.keys.map(({ id }) => id),
-  revocations: mergeRevocations(...live.reports.map(({ settings }) => parseRevocations(settings?.[REVOKED_KEY] ?? ''))),
+  revocations: mergeRevocations(live.reports.map(({ settings }) => parseRevocations(settings?.[REVOKED_KEY] ?? ''))),
   unproven: unprovenIn(live),
 })
 

@@ -62,7 +62,7 @@ describe('the operator of zab member', () => {
       member('renew', { edits: discarded }),
     ])
     expect(violation).toBeUndefined()
-    expect(reached).toContain('an edit of a folder stops a command')
+    expect(reached.has('an edit of a folder stops a command')).toBe(true)
   })
 
   it('finishes a replacement that is interrupted at every moment', async () => {

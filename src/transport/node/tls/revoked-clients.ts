@@ -80,8 +80,8 @@ export class RevokedClients {
   /** Adds the revocations of a trust store that has just been loaded. */
   add({ listed, remembered, trustStore }: StoredRevocations): void {
     const { log } = this
-    const added = revocationsBeyond(this.revocations, mergeRevocations(listed, remembered))
-    this.revocations = mergeRevocations(this.revocations, added)
+    const added = revocationsBeyond(this.revocations, mergeRevocations([listed, remembered]))
+    this.revocations = mergeRevocations([this.revocations, added])
     for (const [socket, certificate] of added.size === 0 ? [] : this.admitted) this.check(socket, certificate)
     const missing = revocationsBeyond(listed, remembered)
     if (missing.size > 0)
