@@ -3,32 +3,25 @@
  *
  * A *probe* is a named situation that the fuzzer should reach (probes.ts). `hit` records one occurrence.
  */
-import * as Histories from '../../../src/core/history.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ConnectionId } from '../../../src/server/event.js'
 import type { ClientMessage } from '../../../src/service/response.js'
-import { errorCode } from '../../../src/service/error.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { Transaction, TransactionRecord } from '../../../src/service/transaction.js'
-import type { Peer } from '../../../src/core/peer.js'
 import type { WorldStep } from '../../world/world-hooks.js'
 import type { Hit } from './probes.js'
 
 /** Returns a listener that records the client probes of one run. */
 export const monitorClients = (hit: Hit): ((step: WorldStep) => void) => {
   const sessionServers = new Map<SessionId, ServerId>()
-  return ({ id, config, event, before, after, effects }) => {
+  return ({ id, config, event, before, effects }) => {
     if (event.kind === 'ClientConnect' && Zxids.isAfter(event.request.lastZxidSeen, before.lastProcessed)) {
       if (before.local.isReadOnly) hit('laggingRefusesReadOnly')
       else if (before.service.kind !== 'NotServing' && config.localSessions !== 'Disabled') hit('laggingRefusesLocal')
     }
     for (const effect of effects) if (effect.kind === 'ClientSend') onMessage(hit, sessionServers, id, effect.message)
     onRestored(hit, effects)
-    // Count commits only on the leader, so that each transaction counts once.
-    if (before.peer.history === after.peer.history || after.peer.role.kind !== 'Leading') return
-    for (const transaction of committedNow(before.peer, after.peer)) onCommitted(hit, transaction)
   }
 }
 
@@ -49,7 +42,6 @@ const onMessage = (
       return
     }
     case 'Reply':
-      if (message.body?.op === 'sync') hit('syncAnswered')
       return
     case 'WatchNotification':
       hit('watchFired')
@@ -74,36 +66,3 @@ const onRestored = (hit: Hit, effects: readonly ServerEffect[]): void => {
 
 const isEventFor = (connection: ConnectionId, effect: ServerEffect): boolean =>
   effect.kind === 'ClientSend' && effect.connection === connection && effect.message.kind === 'WatchNotification'
-
-/** Returns the transactions that the leader committed in this step. */
-const committedNow = (before: Peer<Transaction>, after: Peer<Transaction>): readonly Transaction[] =>
-  Histories.between(after.history, Histories.committedZxid(before.history), Histories.committedZxid(after.history)).map(
-    ({ transaction }) => transaction,
-  )
-
-/** The name of a sequential node ends in ten digits. */
-const SEQUENTIAL = /\d{10}$/
-
-/** Records the probes for a transaction that the leader has just committed. */
-const onCommitted = (hit: Hit, { cxid, record }: Transaction): void => {
-  switch (record.type) {
-    case 'closeSession':
-      // A cxid of 0 means that no client requested the close.
-      if (cxid === 0) hit('sessionExpired')
-      if (record.paths !== undefined && record.paths.length > 0) hit('ephemeralGone')
-      return
-    case 'create':
-    case 'create2':
-      if (SEQUENTIAL.test(record.path)) hit('sequential')
-      return
-    case 'multi':
-      if (record.records.some(isError)) hit('failedMulti')
-      return
-    case 'error':
-      hit(record.error === errorCode.SESSIONMOVED ? 'movedRefused' : 'refusedWrite')
-      return
-    default:
-  }
-}
-
-const isError = (record: TransactionRecord): boolean => record.type === 'error'

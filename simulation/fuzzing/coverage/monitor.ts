@@ -10,11 +10,10 @@ import type { Durable } from '../../../src/core/effect.js'
 import * as Histories from '../../../src/core/history.js'
 import type { Peer } from '../../../src/core/peer.js'
 import * as Sequences from '../../../src/core/sequence.js'
-import type { Leading, Role } from '../../../src/core/state.js'
+import type { Leading } from '../../../src/core/state.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import type { Packet } from '../../../src/server/packet.js'
-import type { ServerEvent } from '../../../src/server/event.js'
+import type { ServerEffect } from '../../../src/server/effect.js'
 import type { Transaction } from '../../../src/service/transaction.js'
 import { isReplicated } from '../../../src/core/configuration.js'
 import { isReconfiguring } from '../../../src/core/membership.js'
@@ -42,18 +41,14 @@ export const makeCoverageMonitor = (hit: Hit): WorldHooks => {
 
 /** Records the protocol probes for one step of a server. */
 const onStep = (hit: Hit, run: RunState, step: WorldStep): void => {
-  const { id, event } = step
+  const { id } = step
   const [before, after] = [step.before.peer, step.after.peer]
   run.peers.set(id, after)
-  if (event.kind === 'Received') onPacket(hit, before, event.packet, after)
-  if (before.role !== after.role) onRole(hit, run, before, event, after)
+  if (before.role !== after.role) onRole(hit, run, before, after)
   if (before.history !== after.history) onHistory(hit, run, before, after)
   if (before.incomplete !== undefined) onIncomplete(hit, before, after)
   onService(hit, run, id, before, after)
-  for (const effect of step.effects) {
-    if (effect.kind === 'Send') onSend(hit, after, effect.packet)
-    if (effect.kind === 'SaveSnapshot') hit('snapshotStored')
-  }
+  if (isEstablishedLeader(after) && inFlight(after) > 0 && step.effects.some(sendsSnapshot)) hit('snapUnderLoad')
 }
 
 interface RunState {
@@ -73,81 +68,20 @@ const freshRun = (): RunState => ({
   rounds: new Map(),
 })
 
-// --- messages
-
-/** Records the probes for a packet that a server received from a peer. */
-const onPacket = (hit: Hit, before: State, packet: Packet, after: State): void => {
-  switch (packet.type) {
-    case 'TRUNC':
-      hit('trunc')
-      return
-    case 'SNAP':
-      hit('snap')
-      return
-    case 'NEWLEADER':
-      onNewLeader(hit, before.role)
-      return
-    case 'LEADERINFO':
-      // The learner rejected a stale epoch and returned to the election.
-      if (packet.epoch < before.acceptedEpoch && after.role.kind === 'Looking') hit('refused')
-      return
-    case 'FOLLOWERINFO':
-      // The leader stepped down, because the sender has promised a later epoch.
-      if (hasEpoch(before.role) && after.role.kind === 'Looking') hit('promisedLater')
-      return
-    case 'ACKEPOCH':
-      // The leader stepped down, because the sender has a later history.
-      if (before.role.kind === 'Leading' && after.role.kind === 'Looking') hit('followerAhead')
-      return
-    case 'INFORM':
-      if (Zxids.isAfter(Histories.committedZxid(after.history), Histories.committedZxid(before.history))) hit('inform')
-      return
-    case 'REQUEST':
-      hit('forwarded')
-      return
-    default:
-  }
-}
-
-/** Returns whether the server is a leader that has chosen its epoch. */
-const hasEpoch = (role: Role<Transaction>): boolean => role.kind === 'Leading' && role.phase.kind !== 'CollectingEpochs'
-
-/** Records whether a learner synchronized with an empty or a non-empty DIFF. */
-const onNewLeader = (hit: Hit, role: Role<Transaction>): void => {
-  if ((role.kind !== 'Following' && role.kind !== 'Observing') || role.phase.kind !== 'Receiving') return
-  const { snapshot, entries } = role.phase.batch
-  if (snapshot === undefined) hit(entries.length === 0 ? 'emptyDiff' : 'diff')
-}
-
-/** Records the probes for a sent packet. An ACKEPOCH with epoch -1 does not count toward the leader's quorum. */
-const onSend = (hit: Hit, after: State, packet: Packet): void => {
-  if (packet.type === 'ACKEPOCH' && packet.currentEpoch === Zxids.REPEATED_PROMISE) hit('notCounted')
-  if (packet.type === 'ACKEPOCH' && after.incomplete !== undefined && Zxids.equals(packet.lastZxid, Zxids.UNTRUSTED))
-    hit('incompleteJoins')
-  if (packet.type === 'SNAP' && isEstablishedLeader(after) && inFlight(after) > 0) hit('snapUnderLoad')
-}
+const sendsSnapshot = (effect: ServerEffect): boolean => effect.kind === 'Send' && effect.packet.type === 'SNAP'
 
 // --- roles
 
-/** Records the probes for a change of role state: elections, new leaders, and timeouts on a leader. */
-const onRole = (hit: Hit, run: RunState, before: State, event: ServerEvent, after: State): void => {
-  if (after.role.kind === 'Looking') {
-    // `waiting` holds the learners that connected before this server finished its election.
-    if (after.role.waiting.size > 0) hit('earlyLearner')
-    countRounds(hit, run, before, after)
-  }
+/** Records the probes for a change of role state: elections and new leaders. */
+const onRole = (hit: Hit, run: RunState, before: State, after: State): void => {
+  if (after.role.kind === 'Looking') countRounds(hit, run, before, after)
   const isElected = before.role.kind === 'Looking' && after.role.kind === 'Leading'
   // The new leader's log extends beyond everything that this run has committed.
   if (isElected && Zxids.isAfter(Histories.lastZxid(after.history), run.committed)) hit('uncommittedTail')
-  if (before.role.kind !== 'Leading' || event.kind !== 'TimerFired') return
-  // A leader checks its quorum on the PING timer, and drops silent learners on a timer too.
-  if (after.role.kind === 'Looking' && event.timer === 'leader.ping') hit('stepsDown')
-  if (after.role.kind === 'Leading' && after.role.learners.length < before.role.learners.length) hit('dropsSilent')
 }
 
 /** Records the probes for a step of a server that has lost data (ELEC-10). */
 const onIncomplete = (hit: Hit, { role }: State, after: State): void => {
-  if (after.incomplete === undefined) hit('completeAgain')
   if (role.kind === 'Looking' && role.finalizing && after.role.kind === 'Following') hit('incompleteVotes')
 }
 
@@ -161,11 +95,10 @@ const countRounds = (hit: Hit, run: RunState, before: State, after: State): void
   if (rounds === MANY_ROUNDS) hit('threeRounds')
 }
 
-/** Tracks which servers serve clients as leaders, and records when two do so at once or an observer starts to serve. */
+/** Tracks which servers serve clients as leaders, and records when two do so at once. */
 const onService = (hit: Hit, run: RunState, self: ServerId, before: State, after: State): void => {
   if (before.service === after.service) return
   if (after.service.kind !== 'NotServing') run.rounds.delete(self)
-  if (after.service.kind === 'Observer') hit('observerSynchronized')
   if (after.service.kind === 'Leader') run.leaders.add(self)
   else run.leaders.delete(self)
   if (run.leaders.size > 1) hit('twoLeaders')
@@ -220,9 +153,8 @@ const monitorDisks = (hit: Hit, run: RunState): WorldHooks => {
   const last = new Map<ServerId, Durable<Transaction>['kind']>()
   const pendingOf = (server: ServerId): readonly Durable<Transaction>[] => pending.get(server) ?? []
   return {
-    started: (server, { durable: { base, loss } }) => {
+    started: (server, { durable: { loss } }) => {
       run.rounds.delete(server)
-      if (!Zxids.equals(base, Zxids.ZERO)) hit('snapshotRestart')
       if (loss !== undefined) hit(loss.kind === 'Empty' ? 'emptyDisk' : 'damagedDisk')
     },
     beforeEffect: (server, effect) => {

@@ -1,5 +1,6 @@
 /**
  * Coverage probes: situations in which bugs are known to occur. The fuzzer reports the probes that it never reached.
+ * A situation that is one branch of the code needs no probe, because the corpus is chosen by branches.
  */
 import { syncSituations } from '../../checks/sync-situations.js'
 
@@ -11,29 +12,15 @@ export const probes = {
   committedByOthers: 'a proposal commits before it is durable on the leader',
   deliveredBeforeSync: 'a follower delivers a transaction before its own copy is durable',
   thirdEpoch: 'a commit in a third epoch or later',
-  inform: 'an observer delivers a transaction received in INFORM',
-  forwarded: 'a write is forwarded to the leader',
   // leadership
   uncommittedTail: 'leader change with an uncommitted tail',
   twoLeaders: 'an old and a new leader are active at the same time',
   leaderCrash: 'an established leader crashes',
   prospectiveCrash: 'a leader crashes before it is established',
-  stepsDown: 'a leader without quorum steps down',
-  dropsSilent: 'a leader drops a silent or lagging learner',
   // election and discovery
   threeRounds: 'a server goes through three rounds of election before it serves',
-  earlyLearner: 'a learner connects to a leader that is still LOOKING',
-  refused: 'a learner rejects a leader that proposes an older epoch',
-  promisedLater: 'a leader steps down because a voter has promised a later epoch',
-  notCounted: 'an ACKEPOCH does not count toward the quorum',
-  followerAhead: 'a leader steps down because a follower is ahead of it',
   // synchronization
-  emptyDiff: 'DIFF without entries',
-  diff: 'DIFF with entries',
-  trunc: 'TRUNC',
-  snap: 'SNAP',
   snapUnderLoad: 'SNAP while proposals are in flight',
-  observerSynchronized: 'an observer is synchronized',
   snapshotAbandoned: 'a learner leaves its leader between SNAP and NEWLEADER',
   lateStart: 'an epoch starts after a later epoch has started',
   // large epochs and counters
@@ -44,13 +31,9 @@ export const probes = {
   window: 'a server crashes after persisting its history but before persisting currentEpoch',
   promiseLost: 'a crash loses an unsynced acceptedEpoch',
   suffixLost: 'a crash loses un-synced log records',
-  snapshotRestart: 'a server starts from a stored snapshot',
   damagedDisk: 'a restart with a damaged history',
   emptyDisk: 'a restart with an empty disk',
   incompleteVotes: 'an incomplete server helps to elect a leader',
-  incompleteJoins: 'an incomplete server makes a promise that does not count',
-  completeAgain: 'an incomplete server becomes complete',
-  snapshotStored: 'a snapshot is stored in the background',
   // reconfiguration
   reconfigured: 'a reconfiguration commits',
   commitsAcross: 'one step commits a reconfiguration and a later proposal',
@@ -66,15 +49,8 @@ export const probes = {
   observerFenced: 'an empty observer waits at the fence',
   // clients
   sessionMoved: 'a session moves to another server',
-  movedRefused: 'a request is rejected because its session has moved',
   laggingRefusesLocal: 'a lagging server with local sessions refuses a client that has seen more',
   laggingRefusesReadOnly: 'a lagging server in read-only mode refuses a client that has seen more',
-  sessionExpired: 'a session expires',
-  ephemeralGone: 'an ephemeral node is deleted with its session',
-  sequential: 'a sequential node is created',
-  failedMulti: 'a multi with a failure',
-  refusedWrite: 'a rejected write commits as an error transaction',
-  syncAnswered: 'a sync is answered',
   syncBehind: 'a lagging server receives a sync request',
   ...syncSituations,
   watchFired: 'a watch fires',
