@@ -13,12 +13,15 @@ import type { Scheduler } from './scheduler.js'
 /** Each time that one turn has created this many promises, the brake looks for a rejection among the last of them. */
 const PERIOD = 2000
 const SAMPLE_SIZE = 50
-/** A turn without rejections may be a long computation, so it gets this many promises per pause of 1 ms. */
-const MAX_PROMISES = 1000 * PERIOD
-/** Consecutive pauses grow by this factor. A hundred of them reach a run's limit, while a few take milliseconds. */
-const GROWTH = 1.12
+/** A turn without rejections may be a long computation, so it gets this many promises before its first pause. */
+const MAX_PROMISES = 100 * PERIOD
+/**
+ * Consecutive pauses grow by these factors, so a few take milliseconds. A loop reaches a run's default limit after about
+ * 200,000 promises with rejections, or three million without, as when a call returns its failure.
+ */
+const GROWTH = { failing: 1.12, other: 1.005 }
 
-/** Runs `work`, which must be on simulated time. Calls `onBrake` while a loop keeps failing. */
+/** Runs `work`, which must be on simulated time. Calls `onBrake` while a loop keeps running. */
 export const braking = async <A>(
   time: Time,
   scheduler: Scheduler,
@@ -36,8 +39,9 @@ export const braking = async <A>(
     if (position >= PERIOD - SAMPLE_SIZE) turn.sample.push(promise)
     if (position !== PERIOD - 1) return
     const isFailing = turn.sample.splice(0).some(isRejected)
-    if (!isFailing && turn.count < MAX_PROMISES) return
-    const ms = isFailing && time.nowMs() <= pause.untilMs ? pause.ms * GROWTH : 1
+    const isConsecutive = time.nowMs() <= pause.untilMs
+    if (!isFailing && !isConsecutive && turn.count < MAX_PROMISES) return
+    const ms = isConsecutive ? pause.ms * (isFailing ? GROWTH.failing : GROWTH.other) : 1
     pause = { ms, untilMs: time.nowMs() + Math.ceil(ms) }
     // A single pause may follow a batch of cancelled requests, which is no loop.
     if (ms > 1) onBrake()

@@ -39,6 +39,15 @@ it.each(['run', 'process'] as const)(
   },
 )
 
+it('lets time pass while a loop retries a call that returns its failure', async () => {
+  const ensemble = createEnsemble({ servers: 1 })
+  const attempt = async (): Promise<boolean> => ensemble.nowMs() >= 50
+  await ensemble.run(async () => {
+    for (let count = 0; count < 200_000 && !(await attempt()); count += 1);
+  })
+  expect(ensemble.nowMs()).toBeGreaterThanOrEqual(50)
+})
+
 it('takes no time for a long loop that succeeds', async () => {
   const ensemble = createEnsemble({ servers: 1 })
   await ensemble.run(async () => {
