@@ -11,7 +11,7 @@ import { find, statOf, subtree } from '../../src/service/tree.js'
 import { diagnose } from './diagnosis.js'
 import { excerptOf } from './excerpt.js'
 import type { ImmediateFault } from './fault.js'
-import { showFault } from './fault.js'
+import { isProcessFault, showFault } from './fault.js'
 import type { ClientRecord } from './gateway.js'
 import type { Injection, Injector } from './injector.js'
 import type { Committed } from './servers.js'
@@ -94,13 +94,16 @@ export const summaryOf = (simulation: Simulation, failure?: Failure): string => 
   const report = reportOf(simulation, false, failure)
   // A fault without effect can still change the later delays.
   const started = injector.submitted.filter(({ state }) => state === 'active' || state === 'done')
-  if (started.length > MAX_LIST || started.every(({ cause, isRequired }) => cause === undefined || isRequired))
-    return report
+  if (started.length > MAX_LIST || !started.some(canGoStale)) return report
   const pins = started.map((each) =>
     showPinned({ fault: each.fault, ...each.cause, isRequired: injector.hasTakenEffect(each) }),
   )
   return `${report}\nTo keep this run as a test, use the same seed, and inject [\n  ${pins.join(',\n  ')}\n]`
 }
+
+/** Returns whether the fault has waited for the program, and could miss a changed one in silence. */
+const canGoStale = ({ fault, cause, isRequired }: Injection): boolean =>
+  !isRequired && (cause !== undefined || isProcessFault(fault))
 
 type Pinned = Pick<Injection, 'fault' | 'on' | 'afterResponse' | 'isRequired'>
 

@@ -37,6 +37,15 @@ it.each<Fault>([
   await expect(write(pins, 1, ['/other'])).rejects.toThrow(JSON.stringify(name))
 })
 
+it("prints a scenario's fault of a process that waits for no response", async () => {
+  const ensemble = createEnsemble()
+  await ensemble.run(async () => {
+    await ensemble.inject({ kind: 'pauseProcess', ms: 10, afterMs: 5, after: 0 })
+    await ensemble.process(() => ensemble.sleep(20))
+  })
+  expect(pinsOf(ensemble)).toEqual([{ kind: 'pauseProcess', ms: 10, afterMs: 5, required: true }])
+})
+
 it('fails a run whose required fault is healed or has no effect, and ignores other faults', async () => {
   const outcomeOf = (fault: Fault): Promise<boolean> => {
     const ensemble = createEnsemble()
