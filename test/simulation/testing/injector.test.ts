@@ -308,6 +308,17 @@ describe('deleteLock', () => {
       expect(ensemble.tree()).not.toHaveProperty([path])
     }))
 
+  it('fails a run that ends before its required deletion', async () => {
+    const ensemble = createEnsemble()
+    const run = ensemble.run(async () => {
+      await ensemble.inject({ kind: 'deleteLock', required: true })
+      await ensemble.client().lock('/lock')
+      while (ensemble.faults().length === 0) await ensemble.sleep(1)
+    })
+    await expect(run).rejects.toThrow('"deleteLock"')
+    expect(ensemble.tree()['/lock']?.children).toHaveLength(1)
+  })
+
   it('has no effect on a node that an ACL protects', () => {
     const ensemble = createEnsemble()
     return ensemble.run(async () => {
