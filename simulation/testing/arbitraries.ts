@@ -31,6 +31,10 @@ export interface Arbitraries {
   /**
    * Generates a seed, and faults for the start of a run, for its later phases, and for its processes. It shrinks toward
    * fewer and earlier faults.
+   *
+   * A scenario has about three faults for the start, and more for each change in the program's kind of requests. In a
+   * long run, it adds one whenever the length doubles. In half of the scenarios, later faults only lose or delay
+   * messages, so that a program which stops at an expiry reaches its end.
    */
   readonly scenario: (options?: ScenarioOptions) => Arbitrary<Scenario>
 }

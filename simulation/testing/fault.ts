@@ -65,7 +65,10 @@ export type EnsembleFault =
   | ({ readonly kind: 'crashLeader' | 'crashEnsemble' | 'isolateLeader' } & Lasting)
   /** Waits until a follower's client appears to hold a lock, and isolates that follower. */
   | ({ readonly kind: 'isolateHolder' } & Lasting)
-  /** Waits until a client appears to hold a lock, and blocks its traffic, by default until its session has expired. */
+  /**
+   * Waits until a client appears to hold a lock, and blocks its traffic, by default until its session has expired. It
+   * spares a client that has lost a response, whose deadlock an expiry would hide.
+   */
   | ({ readonly kind: 'cutHolder' } & Lasting)
 
 /** An operator deletes a node of a lock, as soon as there is one. Any ephemeral sequential node counts. */
