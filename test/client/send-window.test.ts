@@ -61,6 +61,17 @@ describe('the silence of a server', () => {
     expect(kindsOf(driver.receive(connectResponse(SESSION)))).toEqual(['Disconnect', 'ConnectionLost', 'SetTimer'])
   })
 
+  it('ends at a ping that overtakes the queue of a slow server', () => {
+    const driver = connected()
+    for (let index = 0; index < 1000; index += 1) driver.submit(writeOf(10), '')
+    for (let xid = 1; xid <= 1000; xid += 1) {
+      driver.nowMs += 50
+      const effects = driver.receive(replyTo(xid))
+      expect(kindsOf(effects)).not.toContain('ConnectionLost')
+      if (sentBy(effects).some(([, op]) => op === 'ping')) driver.receive(replyTo(-2))
+    }
+  })
+
   it('continues despite a reply to an auth request, or to no ping', () => {
     const driver = connected()
     driver.nowMs += 1000
