@@ -24,6 +24,8 @@ export interface ClientTransport {
   readonly servers: readonly string[]
   /** Starts connecting. */
   readonly open: (notify: (notice: Notice<PendingRequest>) => void) => Channel
+  /** Makes the channel of another transport connect as this one does. A transport without sockets lacks it. */
+  readonly adopt?: (channel: Channel) => void
   /** Returns a function that cancels the timer. A delay of Infinity never elapses. */
   readonly setTimer: (afterMs: number, run: () => void) => () => void
   /** Runs tasks in order, each after the promise queue has drained. */

@@ -65,7 +65,7 @@ const SIGNATURE = {
  * the registration waits.
  *
  * The registration keeps its session, and so its node, through an outage of any length. Meanwhile it keeps calling `open`,
- * and moves to a new session once one shows that the node is gone.
+ * and reconnects with the addresses and certificates that work. It moves to a new session only if the node is gone.
  *
  * @param open must return a new client, because the registration closes it
  * @throws ZooKeeperError ABORTED, AUTHFAILED, NODEEXISTS if the path holds a node that is not ephemeral, BADARGUMENTS if

@@ -4,6 +4,7 @@
  *
  * Waiting for a server to report the expiry is not enough. Wiped or restored servers may refuse the client without a word,
  * and the servers may have new addresses or certificates. So a second session checks whether the first still has its node.
+ * If so, the first connects as the second has, because it would otherwise expire.
  */
 import type { ApplicationSession } from '../api/application-session.js'
 import type { Client } from '../api/client.js'
@@ -58,12 +59,15 @@ const watchOutages = async (owner: Owner, session: ApplicationSession, signal: A
     onRetry(new ZooKeeperError('CONNECTIONLOSS', 'unsent', { path, reason: session.lastProblem }))
     // An election must not cost every registration a second session.
     await waitForTime(nodeClock.nowMs() + session.timeoutMs, outage)
-    await runInSessions(open, (witness, stop) => closeOnceLost(owner, witness, stop), { signal: outage, onRetry })
+    await runInSessions(open, (witness, stop) => resumeOrClose(owner, witness, stop), { signal: outage, onRetry })
   }
 }
 
 /** The witness's session was created after the owner's node, so its server cannot be too far behind to show that node. */
-const closeOnceLost = async ({ client, path }: Owner, witness: Client, signal: AbortSignal): Promise<void> => {
-  for await (const node of witness.follow(path, { signal }))
+const resumeOrClose = async ({ client, path }: Owner, witness: Client, signal: AbortSignal): Promise<void> => {
+  const transport = SessionClient.sessionOf(witness)?.transport
+  for await (const node of witness.follow(path, { signal })) {
     if (node?.stat.ephemeralOwner !== client.sessionId) return client.close()
+    if (transport !== undefined) SessionClient.sessionOf(client)?.redirect(transport)
+  }
 }

@@ -71,6 +71,9 @@ export const transportOver = (
   return {
     servers: servers.map(showAddress),
     open: (onNotice) => new ClientSession({ network, clock, servers, config, onNotice }),
+    adopt: (channel) => {
+      if (channel instanceof ClientSession) channel.redirect({ network, servers, config })
+    },
     setTimer: (afterMs, run) => {
       const timer = afterMs <= MAX_TIMER_MS ? clock.setTimeout(run, afterMs) : undefined
       return () => clock.clearTimeout(timer)

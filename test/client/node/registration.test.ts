@@ -82,6 +82,27 @@ it('keeps its session and its node through an outage, and reports the failures',
     expect([ensemble.tree()[PATH]?.owner, retried]).toEqual([before, Array(3).fill('CONNECTIONLOSS')])
   }))
 
+it('keeps its session and its node if the servers return at other addresses', () =>
+  scenario(async ({ ensemble }) => {
+    const [first = '', ...others] = ensemble.connectString.split(',')
+    const clients: Client[] = []
+    let hosts = first
+    const open: OpenSession = async (signal) => {
+      const client = await connect(hosts, { signal, sessionTimeoutMs: 10_000 })
+      clients.push(client)
+      return client
+    }
+    await using _ = await register(open, PATH, '')
+    hosts = others.join()
+    await ensemble.inject(ensemble.servers.map((server) => ({ kind: 'crash', server })))
+    await ensemble.sleep(30_000)
+    await ensemble.inject(ensemble.servers.slice(1).map((server) => ({ kind: 'restart', server })))
+    await ensemble.sleep(40_000)
+    expect(clients.map(({ state }) => state)).toEqual(['connected', 'closed'])
+    expect(others).toContain(clients[0]?.server)
+    expect(ensemble.tree()[PATH]?.owner).toBe(clients[0]?.sessionId)
+  }))
+
 it.each([
   ['moves to a new session once its node is gone, if the first stays refused', 'the node', 2],
   ['keeps a refused session that returns, although a new one works', 'the cut', 0],
