@@ -16,8 +16,14 @@ export const firstIndex = <A>(elements: readonly A[], predicate: (element: A) =>
   return low
 }
 
+/** A `Map` or a `TextMap` of lists. */
+interface Lists<K, A> {
+  readonly get: (key: K) => A[] | undefined
+  readonly set: (key: K, list: A[]) => unknown
+}
+
 /** Appends an element to the list under `key`, creating the list if needed. */
-export const append = <K, A>(lists: Map<K, A[]>, key: K, element: A): void => {
+export const append = <K, A>(lists: Lists<K, A>, key: K, element: A): void => {
   const list = lists.get(key)
   if (list === undefined) lists.set(key, [element])
   else list.push(element)

@@ -131,9 +131,7 @@ export class WatchTable<A> {
   }
 
   paths(kinds: readonly WatcherKind[] = ALL): readonly string[] {
-    const paths = new TextSet()
-    for (const kind of kinds) for (const path of this.watchers[kind].keys()) paths.add(path)
-    return paths.keys()
+    return new TextSet(kinds.flatMap((kind) => this.watchers[kind].keys())).keys()
   }
 
   /** Returns the requests that restore all watches. The client has received all events up to `since`. */

@@ -23,6 +23,16 @@ export class TextMap<V> {
   /** The last result of `find`. A caller usually passes one text several times, and V8 would hash its pieces again. */
   private latest: Prefix | undefined
 
+  /** Like `Map.groupBy`. */
+  static groupBy<A>(items: Iterable<A>, keyOf: (item: A) => string): TextMap<A[]> {
+    const groups = new TextMap<A[]>()
+    for (const item of items) {
+      const text = keyOf(item)
+      if (groups.get(text)?.push(item) === undefined) groups.set(text, [item])
+    }
+    return groups
+  }
+
   get size(): number {
     return this.table.size
   }
@@ -58,6 +68,11 @@ export class TextMap<V> {
   /** Returns a copy of the keys. */
   keys(): string[] {
     return Array.from(this.table.keys(), textOf)
+  }
+
+  /** Returns a copy of the values. */
+  values(): V[] {
+    return [...this.table.values()]
   }
 
   /** Returns a copy of the entries. */
@@ -99,7 +114,14 @@ export class TextMap<V> {
 
 const textOf = (key: string | Prefix): string => (typeof key === 'string' ? key : key.text)
 
+export type ReadonlyTextMap<V> = Pick<TextMap<V>, 'size' | 'get' | 'has' | 'keys' | 'values' | 'entries'>
+
 export class TextSet extends TextMap<true> {
+  constructor(texts: Iterable<string> = []) {
+    super()
+    for (const text of texts) this.add(text)
+  }
+
   add(text: string): this {
     return this.set(text, true)
   }

@@ -4,6 +4,8 @@ import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import type { MultiOperation } from '../../../src/service/request.js'
 import type { WatchEventType } from '../../../src/service/response.js'
 import type { SessionId } from '../../../src/service/session.js'
+import type { ReadonlyTextMap } from '../../../src/text/text-map.js'
+import { TextMap, TextSet } from '../../../src/text/text-map.js'
 import type { PartialResult } from '../../sequential/result.js'
 import type { Call } from '../history/history.js'
 import { append } from '../lists.js'
@@ -20,8 +22,8 @@ export interface NodeChange {
 
 /** The changes of each path, in zxid order. */
 export interface Changes {
-  readonly ofNode: ReadonlyMap<string, readonly NodeChange[]>
-  readonly ofChildren: ReadonlyMap<string, readonly NodeChange[]>
+  readonly ofNode: ReadonlyTextMap<readonly NodeChange[]>
+  readonly ofChildren: ReadonlyTextMap<readonly NodeChange[]>
 }
 
 /** Returns the changes that the writes made, grouped by path. Takes linear time. */
@@ -33,10 +35,10 @@ export const changesOf = (writes: readonly AppliedWrite[]): Changes => {
 
 /** Collects the changes of successive writes. It tracks ephemeral nodes, because closing a session deletes them. */
 class ChangeRecorder {
-  readonly ofNode = new Map<string, NodeChange[]>()
-  readonly ofChildren = new Map<string, NodeChange[]>()
-  private readonly ephemeralsOf = new Map<SessionId, Set<string>>()
-  private readonly ownerOf = new Map<string, SessionId>()
+  readonly ofNode = new TextMap<NodeChange[]>()
+  readonly ofChildren = new TextMap<NodeChange[]>()
+  private readonly ephemeralsOf = new Map<SessionId, TextSet>()
+  private readonly ownerOf = new TextMap<SessionId>()
 
   /** Records the changes of one operation. A failed operation makes none. */
   record(write: AppliedWrite): void {
@@ -56,7 +58,7 @@ class ChangeRecorder {
       case 'deleteContainer':
         return this.recordDelete(operation.path, write)
       case 'closeSession':
-        for (const path of [...(this.ephemeralsOf.get(session) ?? [])]) this.recordDelete(path, write)
+        for (const path of this.ephemeralsOf.get(session)?.keys() ?? []) this.recordDelete(path, write)
         return
       case 'reconfig':
         return append(this.ofNode, CONFIGURATION_PATH, changeBy(write, 'NodeDataChanged'))
@@ -101,7 +103,7 @@ class ChangeRecorder {
 
   private recordOwner(path: string, session: SessionId): void {
     this.ownerOf.set(path, session)
-    this.ephemeralsOf.set(session, (this.ephemeralsOf.get(session) ?? new Set()).add(path))
+    this.ephemeralsOf.set(session, (this.ephemeralsOf.get(session) ?? new TextSet()).add(path))
   }
 
   /** A delete triggers the node's data and child watches, and its parent's child watches. */

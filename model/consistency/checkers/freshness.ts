@@ -8,6 +8,7 @@
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
+import { TextMap } from '../../../src/text/text-map.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, requestKey } from '../history/history.js'
 import { firstIndex } from '../lists.js'
@@ -78,7 +79,7 @@ const zxidsFromCommits = ({ calls, commits = [] }: History): Placement => {
 /** If only one call can have created a node, then the node's stat shows the zxid of that call. */
 const zxidsFromStats = ({ calls }: History): Placement => {
   const creations = calls.flatMap((call) => createdPathsOf(call).map((path) => ({ call, path })))
-  const creationsByPath = Map.groupBy(creations, ({ path }) => path)
+  const creationsByPath = TextMap.groupBy(creations, ({ path }) => path)
   const zxids = new Map<Call, Zxid>()
   for (const { operation, outcome } of calls.filter(isCompleted)) {
     const [creation, other] = ('path' in operation ? creationsByPath.get(operation.path ?? '') : undefined) ?? []

@@ -4,6 +4,8 @@
  */
 import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
+import type { ReadonlyTextMap } from '../../../src/text/text-map.js'
+import { TextMap } from '../../../src/text/text-map.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite } from '../history/history.js'
 import { nodesIn } from '../history/stats.js'
@@ -30,7 +32,7 @@ export const checkNothingLost = (history: History): Verdict => {
   const answered = history.calls.filter(isCompleted)
   for (const field of ZXID_FIELDS) {
     const observed = observationsByNode(answered, field)
-    for (const [key, known] of observed) {
+    for (const [key, known] of observed.entries()) {
       const found = findLostChange(known)
       if (found === undefined) continue
       const [earlier, later] = found
@@ -95,8 +97,8 @@ const checkVersions = (answered: readonly CompletedCall[]): Verdict => {
 const observationsByNode = (
   answered: readonly CompletedCall[],
   field: (typeof ZXID_FIELDS)[number],
-): ReadonlyMap<string, readonly StatObservation[]> => {
-  const observed = new Map<string, StatObservation[]>()
+): ReadonlyTextMap<readonly StatObservation[]> => {
+  const observed = new TextMap<StatObservation[]>()
   for (const call of answered)
     for (const { path, stat } of nodesIn(call)) {
       const [zxid, czxid] = [stat[field], stat.czxid]

@@ -5,6 +5,8 @@
  * A response shows a *fact* about its node: the node is absent, is present, or has certain data. The response is wrong
  * if it must follow a change that refutes the fact, and every write that can establish the fact precedes that change.
  */
+import type { ReadonlyTextMap } from '../../../src/text/text-map.js'
+import { TextMap } from '../../../src/text/text-map.js'
 import { isSequential } from '../../sequential/create-modes.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, isWrite } from '../history/history.js'
@@ -37,7 +39,7 @@ type Latest = (key: string, time: number) => Period | undefined
 
 interface Writes {
   /** The writes that may have taken effect, by key. */
-  readonly possible: ReadonlyMap<string, readonly Period[]>
+  readonly possible: ReadonlyTextMap<readonly Period[]>
   /** Of the writes that started before the time, the last to end. */
   readonly lastToEnd: Latest
   /** Of the writes that ended before the time, the last to start. */
@@ -59,7 +61,7 @@ const checkSession = ({ possible, lastToEnd, lastToStart }: Writes, calls: reado
   // The session's next call follows every write that ended before `horizon.time`. `horizon.proof` shows why.
   let horizon: { readonly time: number; readonly proof: readonly Call[] } = { time: -Infinity, proof: [] }
   // For each key, the last write that the session made or read.
-  const observed = new Map<string, { readonly write: Call; readonly proof: readonly Call[] }>()
+  const observed = new TextMap<{ readonly write: Call; readonly proof: readonly Call[] }>()
   for (const call of calls) {
     if (isWrite(call) && call.invoked >= horizon.time) horizon = { time: call.invoked, proof: [call] }
     const fact = factOf(call)
@@ -126,7 +128,7 @@ const keysOf = (call: Call): readonly string[] =>
 /** Maps each indeterminate write to the first read of a value that no other write has. */
 const witnessesOf = (history: History, possible: Writes['possible']): ReadonlyMap<Call, CompletedCall> => {
   const witnesses = new Map<Call, CompletedCall>()
-  for (const [value, [read]] of readersByValue(history)) {
+  for (const [value, [read]] of readersByValue(history).entries()) {
     if (read === undefined || factOf(read)?.establishedBy !== value) continue
     const write = onlyWriterOf(read, possible.get(value))
     if (write !== undefined && !isCompleted(write) && !witnesses.has(write)) witnesses.set(write, read)
@@ -137,8 +139,8 @@ const witnessesOf = (history: History, possible: Writes['possible']): ReadonlyMa
 const periodsByKey = (
   calls: readonly Call[],
   witnesses?: ReadonlyMap<Call, CompletedCall>,
-): ReadonlyMap<string, readonly Period[]> => {
-  const periods = new Map<string, Period[]>()
+): ReadonlyTextMap<readonly Period[]> => {
+  const periods = new TextMap<Period[]>()
   for (const call of calls) {
     const witness = witnesses?.get(call)
     const end = (isCompleted(call) ? call : witness)?.outcome.returned ?? Infinity
@@ -153,13 +155,13 @@ const periodsByKey = (
 
 /** Returns a query for the period with the largest `rank` among those whose `bound` is before a time. */
 const indexBy = (
-  periods: ReadonlyMap<string, readonly Period[]>,
+  periods: ReadonlyTextMap<readonly Period[]>,
   bound: 'start' | 'end',
   rank: 'start' | 'end',
 ): Latest => {
   // For each key, the periods whose rank exceeds that of all periods with an earlier bound.
-  const records = new Map<string, Period[]>()
-  for (const [key, list] of periods)
+  const records = new TextMap<Period[]>()
+  for (const [key, list] of periods.entries())
     for (const period of list.toSorted((one, other) => one[bound] - other[bound]))
       if (period[rank] > (records.get(key)?.at(-1)?.[rank] ?? -Infinity)) append(records, key, period)
   return (key, time) => {

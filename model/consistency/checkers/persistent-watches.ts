@@ -28,10 +28,12 @@ interface PathChange extends NodeChange {
 /** Returns all changes that a persistent watch can report, in zxid order. */
 export const timeline = ({ ofNode, ofChildren }: Changes): readonly PathChange[] =>
   [
-    ...[...ofNode].flatMap(([path, changes]) => changes.map((change) => ({ ...change, path }))),
-    ...[...ofChildren].flatMap(([path, changes]) =>
-      changes.filter(({ type }) => type === 'NodeChildrenChanged').map((change) => ({ ...change, path })),
-    ),
+    ...ofNode.entries().flatMap(([path, changes]) => changes.map((change) => ({ ...change, path }))),
+    ...ofChildren
+      .entries()
+      .flatMap(([path, changes]) =>
+        changes.filter(({ type }) => type === 'NodeChildrenChanged').map((change) => ({ ...change, path })),
+      ),
   ].sort((one, other) => Zxids.compare(one.zxid, other.zxid))
 
 type Watch = Pick<PersistentWatch, 'path' | 'isRecursive' | 'zxid'>

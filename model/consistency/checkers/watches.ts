@@ -7,6 +7,7 @@
  * Zxids then identify the change behind each span (watch-triggers.ts), or else a search does (constraints/watches.ts).
  */
 import type { WatchEventType } from '../../../src/service/response.js'
+import { TextMap, TextSet } from '../../../src/text/text-map.js'
 import { changesOf } from './changes.js'
 import type { CompletedCall, Call, History, PersistentWatch, WatchEvent } from '../history/history.js'
 import { isAbandoned, isCompleted, isWrite, showEvent } from '../history/history.js'
@@ -75,8 +76,8 @@ export const firstChangesBy = (
   const deletions = step.released.map((path) => ({ ...step, operation: { op: 'delete', path, version: -1 } as const }))
   const { ofNode, ofChildren } = changesOf([step, ...deletions])
   return [
-    ...[...ofNode].map(([path, [first]]) => ({ key: watchKey('data', path), type: first?.type })),
-    ...[...ofChildren].map(([path, [first]]) => ({ key: watchKey('child', path), type: first?.type })),
+    ...ofNode.entries().map(([path, [first]]) => ({ key: watchKey('data', path), type: first?.type })),
+    ...ofChildren.entries().map(([path, [first]]) => ({ key: watchKey('child', path), type: first?.type })),
   ]
 }
 
@@ -97,9 +98,9 @@ export const watchSpansOf = (history: History, exact?: ExactRecording): WatchSpa
     }
     const session: Session = {
       ...found,
-      active: new Map(),
-      dropped: new Set(),
-      spare: new Set(),
+      active: new TextMap(),
+      dropped: new TextSet(),
+      spare: new TextSet(),
       delivered: [],
       lastResponse: undefined,
       isRestoring: false,
@@ -135,11 +136,11 @@ interface ActiveWatch extends WatchTarget, Pick<WatchSpan, 'read' | 'isRestored'
 }
 
 interface Session extends Found {
-  readonly active: Map<string, ActiveWatch>
+  readonly active: TextMap<ActiveWatch>
   /** Keys of watches that were not restored, as far as the history shows. */
-  readonly dropped: Set<string>
+  readonly dropped: TextSet
   /** The paths for which one NodeDeleted has just fired a data and a child watch. A server may send one per watch. */
-  readonly spare: Set<string>
+  readonly spare: TextSet
   /** The watches that were set on the current connection and have fired. */
   delivered: WatchSpan[]
   lastResponse: Call | undefined
@@ -270,7 +271,7 @@ const onReconnect = (session: Session, { watches }: Extract<Observation, { reado
     else session.isRestoring = true
     return
   }
-  for (const [key, { lastResponse = session.lastResponse, ...watch }] of active)
+  for (const [key, { lastResponse = session.lastResponse, ...watch }] of active.entries())
     active.set(key, { ...watch, isRestored: true, ...(watch.kind === 'exist' && { lastResponse }) })
   session.delivered = []
   session.isRestoring = true
@@ -305,7 +306,7 @@ const endSpan = (session: Session, key: string, event: WatchEvent | undefined): 
  */
 const eventsOfAbandonedReads = ({ calls, events = [] }: History): ReadonlySet<WatchEvent> => {
   // For each session and path, the time of the earliest abandoned read that requested a watch.
-  const since = new Map<string, number>()
+  const since = new TextMap<number>()
   for (const { session, operation, invoked } of calls.filter(isAbandoned)) {
     if (!('watch' in operation) || !operation.watch) continue
     const key = `${session} ${operation.path}`

@@ -4,6 +4,7 @@
  *
  * An indeterminate write is *open* if neither a later write nor the end of its session limits when it takes effect.
  */
+import { TextMap, TextSet } from '../../../src/text/text-map.js'
 import { ANY_VERSION } from '../../sequential/operations.js'
 import { failureOf } from '../../sequential/result.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
@@ -19,20 +20,20 @@ import type { Constraint } from '../search/constraint.js'
 export const readersFirst = (history: History): Constraint => {
   const readers = readersByValue(history)
   const effective = history.calls.filter(hasEffect)
-  const writers = Map.groupBy(
+  const writers = TextMap.groupBy(
     effective.flatMap(({ operation }) => writtenDataKeys(operation)),
     (value) => value,
   )
   // The versions of a node start again if a client or the server deletes it.
-  const deleted = new Set(
+  const deleted = new TextSet(
     effective
       .flatMap(partsOf)
       .flatMap((part) => (part.op === 'delete' || ('flags' in part && part.flags !== 0) ? [part.path] : [])),
   )
-  const byVersion = new Map<string, Call[]>()
+  const byVersion = new TextMap<Call[]>()
   for (const call of checkable(effective)) for (const key of versionsFoundBy(call)) append(byVersion, key, call)
   // For each path, the responses that show its current state.
-  const awaited = new Map<string, readonly Call[]>()
+  const awaited = new TextMap<readonly Call[]>()
   return {
     allows: () => true,
     apply: ({ call, result }, { calls }, undo) => {
@@ -104,7 +105,7 @@ export const oldestFirst = (history: History): Constraint => {
       namedPathsOf(call),
       writtenDataKeys(call.operation).filter((value) => readers.has(value)),
     ])
-  const groups = [...Map.groupBy(openWritesOf(history), effectOf).values()]
+  const groups = TextMap.groupBy(openWritesOf(history), effectOf).values()
   const successors = new Map(groups.flatMap((group) => group.map((call, index) => [call, group[index + 1]])))
   const waiting = new Set(successors.values())
   return {

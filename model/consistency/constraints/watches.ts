@@ -9,6 +9,7 @@
  * An event is *unexplained* until its watch is triggered.
  */
 import type { WatchEventType } from '../../../src/service/response.js'
+import { TextMap } from '../../../src/text/text-map.js'
 import { hashOf } from '../../sequential/tree.js'
 import type { Call } from '../history/history.js'
 import { isWrite } from '../history/history.js'
@@ -105,7 +106,7 @@ const reasonAgainst = (
 
 /** Which watches are armed or triggered at the current point of the search. Every change can be undone. */
 class WatchStates {
-  private readonly armed = new Map<string, readonly Numbered[]>()
+  private readonly armed = new TextMap<readonly Numbered[]>()
   /** The exclusive or of the hashes of the armed watches. */
   private digest = 0n
   /** The watches that are not triggered yet. */

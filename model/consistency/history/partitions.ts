@@ -6,6 +6,7 @@
  * compositional.
  */
 import type { SessionId } from '../../../src/service/session.js'
+import { TextMap } from '../../../src/text/text-map.js'
 import type { Call, History } from './history.js'
 import { isSessionOperation } from './history.js'
 import { append } from '../lists.js'
@@ -41,12 +42,12 @@ const independentGroupsOf = (history: History): readonly (readonly Call[])[] => 
     for (const other of others) linked.unite(first, other)
     if (ending.has(call.session)) linked.unite(first, `session ${call.session}`)
   }
-  const groups = new Map<string, Call[]>()
+  const groups = new TextMap<Call[]>()
   for (const call of history.calls) {
     const [first] = keysOf(call)
     if (first !== undefined) append(groups, linked.rootOf(first), call)
   }
-  return [...groups.values()]
+  return groups.values()
 }
 
 /** Returns the sessions whose end may affect several partitions. */
@@ -79,7 +80,7 @@ const keyOf = (operation: { readonly path: string; readonly flags?: number }): s
 
 /** Creates a union-find structure over strings. */
 const makeUnionFind = () => {
-  const parents = new Map<string, string>()
+  const parents = new TextMap<string>()
   /** Returns the representative of the name's set, and compresses the path to it. */
   const rootOf = (name: string): string => {
     let root = name

@@ -1,4 +1,6 @@
 /** Uses the values that reads returned to decide which indeterminate writes took effect (FWD-4). */
+import type { ReadonlyTextMap } from '../../../src/text/text-map.js'
+import { TextMap, TextSet } from '../../../src/text/text-map.js'
 import { ANY_VERSION, orRoot } from '../../sequential/operations.js'
 import { append } from '../lists.js'
 import type { Call, CompletedCall, History } from './history.js'
@@ -7,8 +9,8 @@ import { nodesIn } from './stats.js'
 import { dataKey, namedPathsOf, partsOf, writtenDataKeys } from './touches.js'
 
 /** Maps the `dataKey` of each value that a getData returned to these reads, in the order of their responses. */
-export const readersByValue = ({ calls }: History): ReadonlyMap<string, readonly CompletedCall[]> => {
-  const readers = new Map<string, CompletedCall[]>()
+export const readersByValue = ({ calls }: History): ReadonlyTextMap<readonly CompletedCall[]> => {
+  const readers = new TextMap<CompletedCall[]>()
   for (const call of checkable(calls).toSorted((one, other) => one.outcome.returned - other.outcome.returned)) {
     const { data } = call.outcome.result
     if (call.operation.op === 'getData' && data !== undefined)
@@ -29,7 +31,7 @@ export const isPlainSetIn = ({ calls, events = [] }: History): ((call: Call) => 
       .flatMap((part) => ('path' in part && 'version' in part && part.version !== ANY_VERSION ? [part] : [])),
     ...calls.flatMap(({ operation }) => (operation.op === 'multiRead' ? operation.operations : [])),
   ]
-  const exposed = new Set(exposures.map(({ path }) => orRoot(path)))
+  const exposed = new TextSet(exposures.map(({ path }) => orRoot(path)))
   return (call) => !hasQuotas && partsOf(call).every((part) => part.op === 'setData' && !exposed.has(part.path))
 }
 

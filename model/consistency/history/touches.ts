@@ -5,6 +5,7 @@
  */
 import type { MultiOperation } from '../../../src/service/request.js'
 import type { SessionId } from '../../../src/service/session.js'
+import { TextSet } from '../../../src/text/text-map.js'
 import type { PartialResult } from '../../sequential/result.js'
 import type { Operation } from '../../sequential/service.js'
 import type { Call } from './history.js'
@@ -47,7 +48,7 @@ export const dataKey = (path: string, data: Uint8Array | null): string => `${pat
 export const dependencyKeys = (call: Call): readonly string[] => {
   const names = touchedKeys(call)
   const above = names.filter((name) => name.startsWith('/')).flatMap(ancestorsOf)
-  return [...new Set([...names, ...above])]
+  return new TextSet([...names, ...above]).keys()
 }
 
 /** Returns the ancestors of a path, from its parent to the root. */

@@ -1,4 +1,5 @@
 /** Tracks which threads may have become runnable, so that the search does not scan all threads after each move. */
+import { TextMap } from '../../../src/text/text-map.js'
 import { makeMinimum } from './minimum.js'
 
 /** The event that wakes a sleeping thread. `wakeThread` wakes it in any case. */
@@ -27,7 +28,7 @@ export const makeWaitSet = (count: number): WaitSet => {
   const awake = new Set<number>()
   const waits = new Map<number, Wait>()
   // Three indexes of `waits`.
-  const byKey = new Map<string, Set<number>>()
+  const byKey = new TextMap<Set<number>>()
   const times = makeMinimum(Array.from({ length: count }, () => Infinity))
   const blocked = new Set<number>()
 
