@@ -18,6 +18,12 @@ interface Deadline {
   readonly isImmediate: boolean
 }
 
+/**
+ * Node truncates a delay. Replay tokens depend on rounding up, which stays within the tenth by which a timer may be late
+ * if the delay is at least 10 ms.
+ */
+const wholeMs = (afterMs: number): number => (afterMs < 10 ? Math.max(1, Math.trunc(afterMs)) : Math.ceil(afterMs))
+
 export class Timers {
   /** This clock advances only in `timer` events, so it lags behind `nowMs`. */
   private readonly clock = makeClock()
@@ -41,7 +47,7 @@ export class Timers {
     const bound = bindToCaller(() => this.process.step(task))
     const isImmediate = afterMs === 0
     if (isImmediate && ++this.immediateCount <= MAX_IMMEDIATES) return this.scheduler.setTimer(0, bound)
-    const deadline = { ...this.timesAfter(Math.max(1, Math.trunc(afterMs))), isImmediate }
+    const deadline = { ...this.timesAfter(wholeMs(afterMs)), isImmediate }
     this.deadlines.add(deadline)
     const cancel = this.scheduler.setTimer(deadline.atMs - this.clock.nowMs(), () => {
       this.deadlines.delete(deadline)

@@ -62,6 +62,11 @@ describe('time', () => {
     expect(await program({ type: 'reset', peer: 2, now: 4991 })).toEqual([])
   })
 
+  it('rounds up a random election timeout, as in the runs that replay tokens describe', async () => {
+    const program = launch(() => void setTimeout(() => undefined, 400.2))
+    expect(timers(await program(start()))).toMatchObject([{ after: 401 }])
+  })
+
   it('lets time pass during a polling loop', async () => {
     const program = launch(async ({ disk, deliver }) => {
       while (performance.now() < 3) await disk.get('key')
