@@ -55,7 +55,7 @@ const primitiveToJson = (value: unknown): unknown => {
   return value
 }
 
-/** Returns the name of a built-in type, or `Object` for an instance of any other class. */
+/** Returns the name of a built-in type. An instance of another class has its `Symbol.toStringTag`, or else `Object`. */
 const typeOf = (value: object): string => Object.prototype.toString.call(value).slice('[object '.length, -1)
 
 const textOf = (buffer: ArrayBufferLike, offset?: number, length?: number): string =>
@@ -80,7 +80,8 @@ const objectToJson = (value: object, toJson: ToJson): unknown => {
   if (value instanceof Error) return errorToJson(value, toJson)
   if (type.startsWith('Temporal.')) return undefined
   if ('toJSON' in value && typeof value.toJSON === 'function') return toJson(Reflect.apply(value.toJSON, value, []))
-  if (type !== 'Object') return undefined
+  // A library's class can have a name too, but a built-in type is global or has no fields.
+  if (type !== 'Object' && (type in globalThis || Object.keys(value).length === 0)) return undefined
   // A method is no data, and no real transport or storage would copy it.
   const fields = mapFields(value, (field) => (typeof field === 'function' ? undefined : field))
   return '$' in value ? { $: 'Object', value: toJson(Object.entries(fields)) } : mapFields(fields, toJson)

@@ -191,11 +191,20 @@ describe('the disk', () => {
     ).toBe(true)
   })
 
+  it("copies the fields of a library's class that has a name for toString", async () => {
+    class Entry {
+      readonly term = 1
+      readonly [Symbol.toStringTag] = 'Entry'
+    }
+    expect(written(await launch(({ disk }) => disk.set('a', new Entry()))(start()))).toEqual([{ a: { term: 1 } }])
+  })
+
   const circular: unknown[] = []
   circular.push(circular)
 
   it.each([
-    ['Promise', Promise.resolve()],
+    ['Promise', Object.assign(Promise.resolve(), { id: 1 })],
+    ['Array Iterator', [1].values()],
     ['WeakMap', { inner: new WeakMap() }],
     ['SharedArrayBuffer', new SharedArrayBuffer(1)],
     ['URLSearchParams', new URLSearchParams('a=b')],
