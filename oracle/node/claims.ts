@@ -54,12 +54,15 @@ export class Claims {
     return actions.map((action) => this.checkAction(server, action)).find((finding) => finding !== undefined)
   }
 
-  /** Describes an acknowledged value that no server has delivered. That is a violation once later values are delivered. */
-  findLost(): Finding | undefined {
-    const lost = this.known.find(({ value }) => this.values.positionOf(value) === undefined)
-    if (lost === undefined) return undefined
-    const what = `Server ${lost.server} has acknowledged ${lost.value}, but the servers deliver later values without it.`
-    return { clause: 'CLIENT-ACK', what }
+  /** Returns a function that describes a value which was acknowledged before this call, and is still not delivered. */
+  watchLosses(): () => Finding | undefined {
+    const earlier = [...this.known]
+    return () => {
+      const lost = earlier.find(({ value }) => this.values.positionOf(value) === undefined)
+      if (lost === undefined) return undefined
+      const what = `Server ${lost.server} has acknowledged ${lost.value}, but the servers deliver later values without it.`
+      return { clause: 'CLIENT-ACK', what }
+    }
   }
 
   private checkAction(server: ServerId, action: NodeAction): Finding | undefined {

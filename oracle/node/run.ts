@@ -107,11 +107,12 @@ const runCommands = async (ensemble: Ensemble, stage: Stage, schedule: Schedule)
  * value is lost only if it is still missing after two more commits.
  */
 const checkNothingLost = async (ensemble: Ensemble): Promise<void> => {
-  const lost = ensemble.claims.findLost()
-  if (lost === undefined) return
+  const findLost = ensemble.claims.watchLosses()
+  if (findLost() === undefined) return
   await awaitMilestone(ensemble, 'commit')
   await awaitMilestone(ensemble, 'commit')
-  if (!ensemble.hasEnded() && ensemble.claims.findLost()?.what === lost.what) ensemble.report(lost)
+  const lost = findLost()
+  if (!ensemble.hasEnded() && lost !== undefined) ensemble.report(lost)
 }
 
 /** Returns an error message if the program fails at its first event. That is an error of setup, and no violation. */

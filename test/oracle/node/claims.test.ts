@@ -91,6 +91,19 @@ for (const [title, clause, ...steps] of CASES)
     expect(check(steps)).toBe(clause)
   })
 
+it('finds a lost value behind one that was only late, and allows time for later acknowledgements', () => {
+  const values = new Values(false)
+  const claims = new Claims(values)
+  const [late, lost, later] = [values.submit(), values.submit(), values.submit()]
+  claims.check(1, [acknowledge(late), acknowledge(lost)])
+  const findLost = claims.watchLosses()
+  claims.check(1, [acknowledge(later)])
+  values.check(1, [deliver(late)])
+  expect(findLost()).toEqual({ clause: 'CLIENT-ACK', what: expect.stringContaining(lost) as unknown })
+  values.check(1, [deliver(lost)])
+  expect(findLost()).toBeUndefined()
+})
+
 describe('in a run', () => {
   /** Adds actions to the responses of a correct program. */
   const adding = (
