@@ -19,8 +19,8 @@ import { STAGE } from '../../simulation/schedules/stages.js'
 
 /** One schedule in this many runs twice, starting with the first. So does each failing one. */
 const REPEAT_INTERVAL = 32
-/** In the last stage, one schedule in this many is a short episode. */
-const AIMED_INTERVAL = 3
+/** In the last stage, the last of this many schedules is a short episode. */
+export const AIMED_INTERVAL = 3
 
 interface NodeCampaignOptions {
   readonly seed: number

@@ -7,7 +7,7 @@ import { compileFunction } from 'node:vm'
 import { right } from 'fp-ts/lib/Either.js'
 import ts from 'typescript'
 import { describe, expect, expectTypeOf, it } from 'vitest'
-import { makeNodeCampaign } from '../../oracle/node/campaign.js'
+import { AIMED_INTERVAL, makeNodeCampaign } from '../../oracle/node/campaign.js'
 import type { NodeEvent, Nodes } from '../../oracle/node/protocol.js'
 import { deliveredBy } from '../../oracle/node/protocol.js'
 import type { NodeRun } from '../../oracle/node/run.js'
@@ -51,25 +51,24 @@ const load = (source: string, core: typeof Core = Core): Nodes => {
   }
 }
 
-/** Runs schedules until one fails, and returns the id of its violation. */
-const fuzz = async (nodes: Nodes, servers: number, cases: number, onRun?: (run: NodeRun) => void) => {
+/** Runs schedules until one fails, and returns the id of its violation. `onLongRun` gets none of the short episodes. */
+const fuzz = async (nodes: Nodes, servers: number, cases: number, onLongRun?: (run: NodeRun) => void) => {
   const shard = { index: 1, count: 1 }
   const campaign = makeNodeCampaign(nodes, { seed: 1, shard, servers, stage: STAGE.everything, faults: nodeFaults })
-  for (let count = 0; count < cases; count += 1) {
+  for (let count = 1; count <= cases; count += 1) {
     const run = (await campaign.next(() => false)) ?? expect.unreachable()
     if (run.violation !== undefined) return run.violation.clause
-    onRun?.(run)
+    if (count % AIMED_INTERVAL !== 0) onLongRun?.(run)
   }
   return 'held'
 }
 
 describe('under faults', { tags: 'gate' }, () => {
   it.each([
-    [3, sized(50, STAGES[STAGE.everything].schedules)],
-    [5, sized(10, 300)],
+    [3, sized(75, STAGES[STAGE.everything].schedules)],
+    [5, sized(15, 450)],
   ])('keeps %i servers consistent and live for %i schedules', async (servers, cases) => {
-    // A third of the schedules are short episodes, which aim at none of these.
-    const classify = cover({ recoveredFromCompaction: 10, snap: 27, trunc: 2, lostRecords: 10, changedLeader: 27 })
+    const classify = cover({ recoveredFromCompaction: 15, snap: 40, trunc: 3, lostRecords: 15, changedLeader: 40 })
     const verdict = await fuzz(load(EXAMPLE), servers, cases, ({ entries }) => {
       const steps = entries.filter((entry) => entry.kind === 'step')
       const actions = steps.flatMap((step) => step.actions)
