@@ -141,6 +141,43 @@ export const LIBRARY_BUGS: readonly LibraryBug[] = [
     isQuick: true,
     edits: [['this.termAt(entry.length) !== entry.term', 'false']],
   },
+  {
+    title: 'overwrites conflicting entries, but keeps those after them',
+    edits: [['[...this.log.slice(0, after), ...entries]', 'this.log.toSpliced(after, entries.length, ...entries)']],
+  },
+  {
+    title: "adopts a candidate's commit index without comparing their logs",
+    edits: [
+      ['from: this.id, length,', 'from: this.id, commit: this.commit, length,'],
+      [
+        'async vote({ from, length, lastTerm }) {',
+        'async vote({ from, commit, length, lastTerm }) {\nif (commit <= this.log.length) this.commitUpTo(commit)',
+      ],
+    ],
+  },
+  {
+    title: 'stores its log only if the length has changed',
+    edits: [
+      [
+        'this[key] = value',
+        `const isClean = key === 'log' && value.length === this.log.length
+        this[key] = value
+        if (isClean) return`,
+      ],
+    ],
+  },
+  {
+    title: 'confirms a read with the response to an earlier heartbeat',
+    edits: [
+      ['let responses = 1', 'let responses = 1\nthis.setMaxListeners(0)'],
+      ['return new Promise((resolve) => {', "return new Promise((resolve) => {\nthis.once('response', resolve)"],
+      ['follower.next = follower.match', "follower.next = follower.match\nthis.emit('response')"],
+      [
+        "await this.save('ballot', { term })",
+        "this.removeAllListeners('response')\nawait this.save('ballot', { term })",
+      ],
+    ],
+  },
 ]
 
 /**
