@@ -41,8 +41,15 @@ export class Inventory {
       ...inner,
       open: (location, mode) => (isTracked(location) ? this.open(location, mode) : inner.open(location, mode)),
       rename: async (from, to) => {
+        const replaced = this.files.get(to)
         for (const location of [from, to]) this.files.delete(location)
-        await inner.rename(from, to)
+        try {
+          await inner.rename(from, to)
+        } catch (thrown) {
+          // A failed snapshot or record is not fatal, so recovery may still need the old file.
+          if (replaced !== undefined) this.files.set(to, replaced)
+          throw thrown
+        }
         this.hasNewSnapshot ||= isSnapshotName(path.basename(to))
         await this.add(to)
       },

@@ -72,6 +72,16 @@ describe.each([
   })
 })
 
+test('still watches a file that a failed rename has not replaced', async () => {
+  const disk = makeDisk()
+  const opened = await start(disk)
+  const endRefusal = disk.refuse('rename', 'saving-snapshot', 'ENOSPC')
+  await saveSnapshot(opened, zxid(1, 2))
+  endRefusal()
+  await disk.remove(SNAPSHOT)
+  expect(await opened.check()).toEqual([['error', messageWith(SNAPSHOT), 'storage.lost']])
+})
+
 test('keeps the remaining files aside, and writes the epoch files again', async () => {
   const disk = makeDisk()
   const { check } = await start(disk)
