@@ -113,7 +113,7 @@ export class Machine {
       randomBytes: (count) => Uint8Array.from({ length: count }, () => this.loop.random.below(256)),
       hasExpensiveAssertions: true,
       admitsOnlyMembers: this.hardware.admitsOnlyMembers === true,
-      compressors: { gz: gzip, snappy: { compress: lacksSnappy, decompress: lacksSnappy } },
+      compressors: COMPRESSORS,
       machine: { memoryBytes, heapBytes: memoryBytes, descriptors: DESCRIPTORS },
       limits: { ...limitsFor(memoryBytes), ...this.hardware.limits },
     }
@@ -134,3 +134,5 @@ const gzip: Compressor = { compress: atOnce((bytes) => gzipSync(bytes, { level: 
 const lacksSnappy = atOnce(() => {
   throw new Error('the simulated host does not support snappy. Use gz')
 })
+
+export const COMPRESSORS: Host['compressors'] = { gz: gzip, snappy: { compress: lacksSnappy, decompress: lacksSnappy } }
