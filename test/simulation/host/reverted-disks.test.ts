@@ -10,6 +10,7 @@ import { zxid } from '../../../src/core/zxid.js'
 import type { DiskTag } from '../../../src/server/event.js'
 import { sized } from '../../support/campaign.js'
 import { cover } from '../../support/cover.js'
+import { revertsBesideLaggingVoter } from './aims.js'
 import { check, start, stop, wait, write } from './commands.js'
 import { below, onEvents } from './tampering.js'
 
@@ -112,7 +113,9 @@ it('skips a revert without an image, and an image of a damaged disk', { tags: 'g
 
 it('reaches outdated voters in generated schedules, without a violation', { tags: 'gate' }, async () => {
   const classify = cover({ joinsOthers: 30 })
-  const arbitrary = hostSchedules({ voters: 3, observers: 0, faults: ['revertedDisk', 'kill'] })
+  const arbitrary = hostSchedules({ voters: 3, observers: 0, faults: ['revertedDisk', 'kill'] }).filter(
+    revertsBesideLaggingVoter,
+  )
   for (const { final: _final, ...schedule } of samples(arbitrary, 1).take(sized(2, 20))) {
     const { reached, violation } = await runHostSchedule(schedule)
     expect(violation).toBeUndefined()
