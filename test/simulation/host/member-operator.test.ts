@@ -117,6 +117,16 @@ describe('the operator of zab member', () => {
     expect(await outcomeOf([stop(4), ...replacements], { observers: 1 })).toEqual(['held'])
   })
 
+  it('gives a new server the timeouts of the voters, and then promotes it', async () => {
+    const timeouts = { tickTimeMs: 1000, initLimit: 10, syncLimit: 5 }
+    const edits = [1, 2, 3].map((server) => ({ kind: 'setTimeouts', server, timeouts }) as const)
+    const { reached, report, violation } = await run([stop(1, 2, 3), ...edits, settle, member('add')])
+    expect([violation, reached.has('zab member refuses with other-settings')]).toEqual([undefined, true])
+    expect(report.commands.filter((text) => text.endsWith('(no effect)'))).toEqual([])
+    // If the remedy fails, the operator removes the new server, which violates no check.
+    expect([reached.has('a command reaches Promote'), reached.has('a command reaches Remove')]).toEqual([true, false])
+  })
+
   it.each<[string, readonly HostCommand[], Partial<HostSchedule>]>([
     ['too-few-voters', [member('remove', { old: 1 })], {}],
     ['voter-down', [stop(1), member('addObserver'), wait(10_000)], {}],
