@@ -16,6 +16,7 @@ import { parseScenario, renderScenario } from '../../../simulation/world/scenari
 import { sized } from '../../support/campaign.js'
 import { samples as generated } from '../../../simulation/schedules/combinators.js'
 import { cover } from '../../support/cover.js'
+import { syncsBeforeSlowAdditions } from '../host/aims.js'
 import { below } from '../host/tampering.js'
 
 const samples = <A>(arbitrary: fc.Arbitrary<A>, numRuns: number): readonly A[] =>
@@ -108,7 +109,8 @@ describe('the schedules of whole servers', () => {
   it('reach deposed leaders and reconfigurations with syncs, without a violation', { tags: 'gate' }, async () => {
     const classify = cover({ syncAtDeposed: 25, resumeAtDeposed: 25, syncDuringReconfiguration: 10 })
     const arbitrary = hostSchedules({ voters: 3, observers: 0, faults: ['partition', 'reconfigure'] })
-    for (const { final: _final, ...schedule } of samples(arbitrary, sized(4, 20))) {
+    const drawn = [arbitrary, arbitrary.filter(syncsBeforeSlowAdditions)].flatMap((each) => samples(each, sized(2, 10)))
+    for (const { final: _final, recipes: _recipes, ...schedule } of drawn) {
       const { reached, violation } = await runHostSchedule(schedule)
       expect(violation).toBeUndefined()
       classify({
