@@ -122,3 +122,11 @@ it('reaches outdated voters in generated schedules, without a violation', { tags
     classify({ joinsOthers: reached.has(JOINS_OTHERS) })
   }
 })
+
+it("stores a voter's floor although the two have never exchanged a vote", { tags: 'gate' }, async () => {
+  const cuts: readonly HostCommand[] = [
+    { kind: 'cut', from: 1, to: 2 },
+    { kind: 'cut', from: 2, to: 1 },
+  ]
+  expect(await outcomeOf([stop(1, 2), ...cuts, start(1, 2), wait(3000), { kind: 'heal' }, write])).toEqual(['held'])
+})
