@@ -2,6 +2,7 @@
  * Runs a schedule against whole production servers, and reports the result. runner.ts checks what their users can see.
  * Replication hides one server's mistakes from its users, so checks/contract also checks every step inside each server.
  */
+import type { ServerId } from '../../src/core/configuration.js'
 import type { RunReport } from '../checks/report.js'
 import { checkWithZxids } from '../../model/consistency/check.js'
 import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
@@ -21,6 +22,8 @@ import { EventLoop, TooLong } from './system/event-loop.js'
 import type { Excuse } from './ensemble/excuses.js'
 import { MemberOperator } from './operator/member-operator.js'
 import { PROCEDURES, type Procedures } from './operator/procedures.js'
+import { Bench, type Trials } from './ports/bench.js'
+import { tryPorts } from './ports/trials.js'
 import { SimulatedNetwork } from './system/network.js'
 import { checkOldPasswords } from './checks/passwords.js'
 import { RunLog } from './ensemble/run-log.js'
@@ -70,12 +73,7 @@ export const runHostSchedule = async (
   const procedures = { ...PROCEDURES, ...injected }
   const operator = schedule.isGenerated && new MemberOperator(ensemble, procedures)
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator, procedures)
-  await loop
-    .run(() => runner.play())
-    .catch((error: unknown) => {
-      if (error instanceof TooLong) log.report('UNKNOWN', String(error))
-      else log.report('TOTAL', error instanceof Error ? (error.stack ?? '') : String(error))
-    })
+  await play({ log, loop }, () => runner.play())
   // The history is complete only after the final reads, which an excused vote of a reverted disk prevents.
   if (log.violation === undefined && !LOSS_EXCUSES.some((excuse) => log.excused.has(excuse))) {
     const history = runner.workload.history()
@@ -84,22 +82,55 @@ export const runHostSchedule = async (
       log.report(verdict.clause, [verdict.what, ...verdict.calls.map(showCall)].join('\n'))
     if (verdict.kind === 'Inconclusive') log.report('UNKNOWN', verdict.why)
   }
-  const { excused, items, reached, violation } = log
+  const own = { log, loop, servers: ensemble.servers.map(({ id }) => id) }
+  const trials =
+    log.violation === undefined && schedule.triesPorts ? await runPortTrials(schedule.seed, patch) : undefined
   const { descriptions, workload } = runner
-  const servers = ensemble.servers.map(({ id }) => id)
-  const report: RunReport = {
-    violation,
-    servers,
-    items,
-    durationMs: Math.round(loop.nowMs),
-    steps: loop.steps,
-    // A violation may contain a stack trace, which depends on the build.
-    fingerprint:
-      hashOf(JSON.stringify([loop.steps, loop.nowMs, items.filter((item) => !('isViolation' in item))])) >>> 0,
-    commands: descriptions,
-    summary: renderNarrative(items),
-    diagram: diagram(servers, items),
-  }
+  const report = reportOf(trials?.log.violation === undefined ? own : trials, descriptions)
   const executed = { ...schedule, commands: schedule.commands.slice(0, descriptions.length) }
-  return { schedule: executed, violation, commits: workload.acknowledged.size, reached, excused, report }
+  const { excused, reached } = log
+  return {
+    schedule: executed,
+    violation: report.violation,
+    commits: workload.acknowledged.size,
+    reached,
+    excused,
+    report,
+  }
 }
+
+/** One ensemble's run on its own clock. */
+interface Run {
+  readonly log: RunLog
+  readonly loop: EventLoop
+  readonly servers: readonly ServerId[]
+}
+
+/** Runs the program, and reports its exception. */
+const play = ({ log, loop }: Omit<Run, 'servers'>, program: () => Promise<void>): Promise<void> =>
+  loop.run(program).catch((error: unknown) => {
+    if (error instanceof TooLong) log.report('UNKNOWN', String(error))
+    else log.report('TOTAL', error instanceof Error ? (error.stack ?? '') : String(error))
+  })
+
+/** Runs the trials of the ports, by default all of them. */
+export const runPortTrials = async (seed: number, patch?: HostPatch, trials?: Trials): Promise<Run> => {
+  const loop = new EventLoop(seed)
+  const log = new RunLog(loop)
+  const bench = new Bench(loop, log, patch)
+  await play({ log, loop }, () => tryPorts(bench, trials))
+  return { log, loop, servers: bench.ensemble.servers.map(({ id }) => id) }
+}
+
+const reportOf = ({ log: { items, violation }, loop, servers }: Run, commands: readonly string[]): RunReport => ({
+  violation,
+  servers,
+  items,
+  durationMs: Math.round(loop.nowMs),
+  steps: loop.steps,
+  // A violation may contain a stack trace, which depends on the build.
+  fingerprint: hashOf(JSON.stringify([loop.steps, loop.nowMs, items.filter((item) => !('isViolation' in item))])) >>> 0,
+  commands,
+  summary: renderNarrative(items),
+  diagram: diagram(servers, items),
+})

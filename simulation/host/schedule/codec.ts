@@ -173,5 +173,6 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   final: optional(finalConditions),
   recipes: optional(listOf(oneOf(...RECIPES), 'recipes')),
   losesResponses: flag,
+  triesPorts: flag,
   fingerprint: optional(number),
 })

@@ -90,6 +90,7 @@ export const faultsIn = (schedule: HostSchedule): readonly AnyFault[] => [
     ...schedule.commands.flatMap(faultsOf),
     ...when(schedule.hasLocks, 'shortSession'),
     ...when(schedule.losesResponses, 'drop'),
+    ...when(schedule.triesPorts, 'flood'),
     ...when(schedule.slowDiskOf, 'steadySlowDisk'),
     ...when(schedule.firstCut, 'crash'),
     ...when(schedule.tearsSectors, 'tornSectors'),

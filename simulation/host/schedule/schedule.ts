@@ -57,6 +57,8 @@ export interface HostSchedule {
   readonly recipes?: readonly Recipe[]
   /** Faults strike the requests of those applications. */
   readonly losesResponses?: true
+  /** After the run, unusual connections try the ports of another ensemble (ports/trials.ts). */
+  readonly triesPorts?: true
   /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
   readonly fingerprint?: number
 }

@@ -4,7 +4,7 @@
  *
  * These limits only split or delay work, so a server must stay safe and must recover with any combination of them. A
  * burst that exceeds `queueItems` or `transitBytes` delays heartbeats too, and can end a lease. Hard limits, at which a
- * server closes a connection or refuses a request, keep their defaults.
+ * server closes a connection or refuses a request, keep their defaults. Only ports/bench.ts shrinks those.
  */
 import * as t from 'io-ts'
 import type { Limits } from '../../../src/configuration/limits.js'

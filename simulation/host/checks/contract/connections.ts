@@ -11,8 +11,10 @@ import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ServerEvent } from '../../../../src/server/event.js'
 import { isWithheld } from '../../../../src/server/peers/hand-over.js'
 import type { Packet } from '../../../../src/server/packet.js'
+import { termsFor } from '../../../../src/server/sessions/terms.js'
 import { digestOf } from '../../../../src/service/database.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
+import { paceOf } from '../../../../src/transport/pacer.js'
 import { describeDatabaseDifferences } from '../../../world/database-differences.js'
 import { describeDifferences } from '../../../world/differences.js'
 import { isSameValue } from '../../../world/equality.js'
@@ -28,6 +30,8 @@ import { hasLogFrom } from './storage.js'
 /** For each socket, the packets that its server has sent, and that the other server has not yet received. */
 export type InFlight = WeakMap<TcpSocket, Packet[]>
 
+const CLOCK_TOLERANCE_MS = 1
+
 /** A connection that the server knows. */
 interface Link {
   readonly socket: TcpSocket
@@ -41,6 +45,8 @@ export class ConnectionCheck implements HostHooks {
   /** The sockets that the shell has not reported yet. */
   private unreported: TcpSocket[] = []
   private readonly links = { leader: new Map<ServerId, Link>(), learner: new Map<ServerId, Link>() }
+  /** The time at which the server first sent each packet. */
+  private readonly sentAtMs = new WeakMap<Packet, number>()
   private readonly limits: Limits
 
   constructor(
@@ -61,6 +67,7 @@ export class ConnectionCheck implements HostHooks {
     if (event.kind === 'Disconnected') this.checkClosing(event.from, event.side)
     if (event.kind === 'Received') this.receive(step, event)
     if (event.kind === 'Progressed') this.checkProgress(event.from, event.side)
+    if (event.kind === 'Delayed') this.checkDelay(step, event.to, event.waitedMs)
     if (event.kind === 'LeaderHeld' && this.links.leader.get(event.from)?.socket.isPaused() !== true)
       this.context.report('LIVE-3', `reports that it does not read from server ${event.from}, but has not paused`)
   }
@@ -132,7 +139,21 @@ export class ConnectionCheck implements HostHooks {
       this.context.report('LIVE-3', `reports progress with server ${from} ${link.progress} times, after ${bytes} bytes`)
   }
 
+  /** Each report extends a timeout or drops a learner, so a packet must really have waited for that long (BCAST-8). */
+  private checkDelay({ config }: HostStep, to: ServerId, waitedMs: number): void {
+    const { ensemble, report } = this.context
+    const link = this.links.learner.get(to)
+    if (link === undefined) return
+    const hasWaited = (packet: Packet): boolean =>
+      ensemble.loop.nowMs - (this.sentAtMs.get(packet) ?? Infinity) >= waitedMs - CLOCK_TOLERANCE_MS
+    const isLong = waitedMs > paceOf(termsFor(config.core.timing)).queueMs
+    if (!isLong || this.inFlight.get(link.socket)?.some(hasWaited) !== true)
+      report('BCAST-8', `reports without cause that a packet for server ${to} has waited for ${waitedMs} ms`)
+  }
+
   private send(link: Link | undefined, packets: readonly Packet[]): void {
+    const { nowMs } = this.context.ensemble.loop
+    for (const packet of packets) if (!this.sentAtMs.has(packet)) this.sentAtMs.set(packet, nowMs)
     if (link !== undefined) this.inFlight.get(link.socket)?.push(...packets)
   }
 
