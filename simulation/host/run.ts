@@ -17,6 +17,7 @@ import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
 import { checkContract } from './checks/contract/contract.js'
 import { LOSS_EXCUSES } from './checks/contract/old-disks.js'
+import { runSolo } from './checks/storage/solo.js'
 import { Ensemble } from './ensemble/ensemble.js'
 import { EventLoop, TooLong } from './system/event-loop.js'
 import type { Excuse } from './ensemble/excuses.js'
@@ -73,7 +74,9 @@ export const runHostSchedule = async (
   const procedures = { ...PROCEDURES, ...injected }
   const operator = schedule.isGenerated && new MemberOperator(ensemble, procedures)
   const runner = new Runner(ensemble, network.viewOf(clients, loop.main), operator, procedures)
-  await play({ log, loop }, () => runner.play())
+  const solo = schedule.soloStarts === undefined ? undefined : await runSolo(schedule.seed, schedule.soloStarts)
+  if (solo === undefined) await play({ log, loop }, () => runner.play())
+  else log.report(solo.clause, solo.what)
   // The history is complete only after the final reads, which an excused vote of a reverted disk prevents.
   if (log.violation === undefined && !LOSS_EXCUSES.some((excuse) => log.excused.has(excuse))) {
     const history = runner.workload.history()

@@ -174,5 +174,6 @@ export const hostSchedule = record<HostSchedule>('a schedule', {
   recipes: optional(listOf(oneOf(...RECIPES), 'recipes')),
   losesResponses: flag,
   triesPorts: flag,
+  soloStarts: optional(wholeNumber(1, 1000)),
   fingerprint: optional(number),
 })

@@ -59,6 +59,8 @@ export interface HostSchedule {
   readonly losesResponses?: true
   /** After the run, unusual connections try the ports of another ensemble (ports/trials.ts). */
   readonly triesPorts?: true
+  /** Before the run, storage runs alone, and starts this many times (checks/storage/solo.ts). */
+  readonly soloStarts?: number
   /** The fingerprint of the original run. A mismatch on replay means that the code has changed. */
   readonly fingerprint?: number
 }

@@ -197,6 +197,7 @@ export const describeHostSettings = (schedule: HostSchedule): readonly string[] 
     final?.stop && `the final phase stops the leader with ${final.stop === 'signal' ? 'SIGTERM' : 'a power cut'}`,
     schedule.recipes && `at the end, applications use the client's ${schedule.recipes.join(', ')}`,
     schedule.losesResponses && 'their requests and responses get delayed or lost',
+    schedule.soloStarts && `first, storage runs alone for ${pluralize(schedule.soloStarts, 'start')}`,
     schedule.triesPorts && 'afterwards, unusual connections try the ports of a new ensemble with small limits',
     ...Object.entries(schedule.limits ?? {}).map(([name, value]) => `the limit ${name} is ${value}`),
   ].filter((line) => typeof line === 'string')

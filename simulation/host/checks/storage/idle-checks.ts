@@ -1,6 +1,7 @@
 /** Checks the files and the reads of a storage that is idle. */
 import { basename } from 'node:path'
 import * as Zxids from '../../../../src/core/zxid.js'
+import { EPOCH_FILES } from '../../../../src/storage/epoch-files.js'
 import type { LoggedTransaction } from '../../../../src/storage/log-range.js'
 import { DRAFT } from '../../../../src/storage/names.js'
 import type { Storage } from '../../../../src/storage/storage.js'
@@ -8,7 +9,7 @@ import { isSameValue } from '../../../world/equality.js'
 import { isTemporary } from '../../ensemble/damage.js'
 import type { SimulatedDisk } from '../../system/disk.js'
 import { entriesAfter, type Log } from '../contract/logs.js'
-import { filesOn, historyOn } from './directory.js'
+import { dataFile, filesOn, historyOn } from './directory.js'
 import type { Settings } from './setup.js'
 import type { Bench, StorageProcess } from './storage-process.js'
 
@@ -27,6 +28,13 @@ export const checkIdleFiles = ({ fail }: Bench, { disk, openFiles }: StorageProc
   const isRight = increment === 0 ? unused === 0 : unused > 0 && unused <= increment + MARGIN_BYTES
   if (!isRight || log.length < increment)
     fail('DISK-USE', `has ${unused} of ${log.length} bytes unused in its log, with preAllocSize=${increment / 1024}`)
+}
+
+/** Requires that Apache ZooKeeper would find the promised epochs. */
+export const checkEpochFiles = ({ fail }: Bench, { disk, promised }: StorageProcess): void => {
+  for (const name of EPOCH_FILES)
+    if (new TextDecoder().decode(disk.read(dataFile(name))) !== `${promised.durable[name]}`)
+      fail('BACKGROUND', `continues without copying ${name} to its file`)
 }
 
 /** Requires that a purge has kept the newest snapshots, and only the logs that they need (RECV-8). */

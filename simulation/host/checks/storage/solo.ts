@@ -23,7 +23,7 @@ import { EventLoop } from '../../system/event-loop.js'
 import { entriesAfter, isPrefix, type Log, Logs, upTo } from '../contract/logs.js'
 import { diskOf, type Harm, latest, newDisk, type PromisedDisk } from '../contract/promised-disk.js'
 import { dataFile, filesOn, findDestroyed, historyOn, neededOn } from './directory.js'
-import { checkIdleFiles, checkPurged, checkRange } from './idle-checks.js'
+import { checkEpochFiles, checkIdleFiles, checkPurged, checkRange } from './idle-checks.js'
 import { DAMAGES, MISHAPS, type Scene } from './mishaps.js'
 import { drawEntry, drawSettings, PURGE_INTERVAL_MS, type ServerSettings } from './setup.js'
 import { checkMishap, checkStart } from './starts.js'
@@ -73,6 +73,8 @@ const CRASHES = [
   ['a power cut that keeps some changes', (disk, seed) => disk.restart(keepSome(seed))],
   ['a power cut that keeps some sectors', (disk, seed) => disk.restart(keepSectors(seed))],
 ] as const satisfies readonly (readonly [string, (disk: SimulatedDisk, seed: number) => SimulatedDisk])[]
+
+const ALARMS = ['storage.damaged', 'snapshot.differs', 'snapshot.unusable'] as const
 
 /** One process of the server. */
 interface Life {
@@ -124,6 +126,9 @@ class Solo {
       const found = diskOf(bench.logs, started)
       if (this.settings.decidesAlone && found !== undefined) this.commit(found.log)
       checkStart(bench, promised, started, promised.durable.loss ? (this.damaged?.harm ?? 'None') : 'None')
+      const alarm = ALARMS.find((event) => life.process.events.has(event))
+      if (alarm !== undefined && this.damaged === undefined && !this.hasGaps)
+        bench.fail('RECV-15', `logs ${alarm} about intact files`)
       life.process.promised = { durable: found ?? promised.durable, unsynced: [] }
       this.loaded = filesOn(disk, 'snapshot').at(-1)?.zxid ?? Zxids.ZERO
       this.oldSuperblock = superblockOf(disk) && disk.read(dataFile(SUPERBLOCK))
@@ -150,7 +155,16 @@ class Solo {
   private async stop(life: Running): Promise<Remains> {
     const { bench } = this
     const { process, storage } = life
-    const how = pick(bench.random, ['crash', 'close', 'close', 'damage', 'damage', 'suspect', 'lock'] as const)
+    const how = pick(bench.random, [
+      'crash',
+      'close',
+      'close',
+      'damage',
+      'damage',
+      'suspect',
+      'lock',
+      'truncate',
+    ] as const)
     if (how === 'damage' && !this.settings.decidesAlone) return this.damage(life)
     if (how === 'suspect' && !this.settings.decidesAlone) return this.suspect(life)
     if (how === 'lock') {
@@ -158,6 +172,13 @@ class Solo {
       process.lockError = { kind: 'LockLost', path: this.settings.dataDir, reason: 'another process holds it' }
       await bench.loop.sleep(this.settings.limits.timeoutMs + 1)
       if (process.failure?.kind !== 'LockLost') bench.fail('RECV-14', 'continues without its lock')
+    }
+    if (how === 'truncate' && storage.recorded.counter > 0) {
+      const zxid = upTo(this.logOf(life), storage.recorded).last?.previous.zxid ?? Zxids.ZERO
+      bench.note(`truncate to ${Zxids.show(zxid)}, before the recorded commit`)
+      storage.persist(Number.MAX_SAFE_INTEGER, { kind: 'Truncate', zxid }, undefined)
+      await process.idle()
+      if (process.failure?.kind !== 'CannotTruncate') bench.fail('SYNC-9', 'does not refuse to truncate a commit')
     }
     if (how !== 'close') return this.crash(life)
     this.append(life)
@@ -256,6 +277,7 @@ class Solo {
     const leader = settings.decidesAlone ? own : missed
     this.commit(leader)
     const epoch = (this.epoch += 1)
+    process.events.delete('storage.set-aside')
     await this.prepare(life, 'acceptedEpoch')
     this.mayArmFault(life, 4, pick(random, [10, 30, 60]))
     this.persist(life, { kind: 'AcceptedEpoch', epoch }, `promise epoch ${epoch}`)
@@ -264,7 +286,10 @@ class Solo {
     if (process.fault === undefined) await this.prepare(life, 'currentEpoch')
     this.persist(life, { kind: 'CurrentEpoch', epoch }, `adopt epoch ${epoch}`)
     await this.settle(life)
-    if (this.isOver(life) || this.damaged === undefined) return
+    if (this.isOver(life)) return
+    checkEpochFiles(bench, process)
+    if (this.damaged === undefined)
+      return process.events.has('storage.set-aside') ? bench.fail('DISK-USE', 'sets intact files aside') : undefined
     const [destroyed] = findDestroyed(historyOn(this.damaged.disk), this.damaged.disk, process.disk)
     if (destroyed !== undefined) bench.fail('RECV-15', `does not keep ${basename(destroyed)} when it is repaired`)
     this.damaged = undefined
@@ -318,7 +343,12 @@ class Solo {
   private receive({ storage }: Running, { state, zxid }: Log): SnapshotCopy {
     this.bench.note(`receive snapshot ${Zxids.show(zxid)}`)
     const copy = storage.receiveSnapshot(zxid, { pause: () => undefined, resume: () => undefined })
-    for (const chunk of encodeSnapshot(itemsOf(state))) copy.write(chunk)
+    for (const chunk of encodeSnapshot(itemsOf(state))) {
+      // A socket reuses its buffer.
+      const buffer = Uint8Array.from(chunk)
+      copy.write(buffer)
+      buffer.fill(0)
+    }
     return copy
   }
 
@@ -369,7 +399,7 @@ class Solo {
     const { state, zxid } = this.committed
     bench.note(`save snapshot ${Zxids.show(zxid)}`)
     this.mayArmFault(life, 6, 16)
-    life.storage.saveSnapshot(zxid, state)
+    for (let count = pick(bench.random, [1, 1, 2]); count > 0; count -= 1) life.storage.saveSnapshot(zxid, state)
     this.append(life)
     // An election may truncate or replace the history while the snapshot is being written.
     if (bench.random.below(6) === 0 && life.process.fault === undefined) return this.interrupt(life)
