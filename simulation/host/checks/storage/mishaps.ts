@@ -64,7 +64,7 @@ type Draw = (scene: Scene) => Mishap | undefined | Promise<Mishap | undefined>
 const lossOf = ({ decidesAlone }: Settings): Outcome => (decidesAlone ? 'Refused' : 'Incomplete')
 
 /** The id that a restore gives an ensemble, with an epoch that no solo run reaches. */
-const RESTORED_ID = 'restored-900-0123abcd-4567ef01'
+const RESTORED_ID = 'restored-900000-0123abcd-4567ef01'
 
 const withEnsembleId = (settings: ServerSettings, ensembleId: string | undefined): ServerSettings => ({
   ...settings,
@@ -153,10 +153,10 @@ const changeEpochFile: Draw = ({ disk, durable, random, settings }) => {
 }
 
 /** A name has no checksum, and a higher one claims transactions that the file lacks. */
-const renameFile: Draw = async ({ disk, durable, random, settings }) => {
+const renameFile: Draw = async ({ disk, durable, hasGaps, random, settings }) => {
   const prefix = pick(random, ['log', 'snapshot'] as const)
   const file = filesOn(disk, prefix).at(-1)
-  if (file === undefined || !neededOn(disk).includes(file.path)) return undefined
+  if (file === undefined || hasGaps || !neededOn(disk).includes(file.path)) return undefined
   const name = fileName(prefix, Zxids.next(durable.log.zxid)) + (file.path.endsWith('.gz') ? '.gz' : '')
   await disk.rename(file.path, `${dirname(file.path)}/${name}`)
   return { what: `rename ${basename(file.path)} to ${name}`, allowed: [lossOf(settings)], harm: 'Damage' }

@@ -439,10 +439,12 @@ class Solo {
     const { random } = bench
     const { disk, events } = life.process
     await this.record(life)
-    if (events.has('storage.lost')) bench.fail('RECV-14', 'reports the loss of an intact file')
+    // After a truncation, recovery may again read a log that was lost while it was needless.
+    if (events.delete('storage.lost') && !this.hasGaps) bench.fail('RECV-14', 'reports the loss of an intact file')
     const needed = [dataFile(SUPERBLOCK), ...neededOn(disk)]
     const paths = random.below(4) === 0 ? historyOn(disk) : needed
     const path = paths[random.below(paths.length)] ?? ''
+    if (disk.read(path).length === 0) return
     const how = pick(random, ['delete', 'shorten', 'replace'] as const)
     if (how === 'replace') disk.put(path, new Uint8Array(disk.read(path).length))
     else await planDamage(disk, path, { how, permille: random.below(1000) }).apply()
