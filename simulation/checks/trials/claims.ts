@@ -1,11 +1,11 @@
 /** Trials of a packet whose epoch is just within its bound, or just beyond it. EDGE-2. */
-import { MAX_EPOCH } from '../../../src/core/zxid.js'
+import { MAX_EPOCH, zxid } from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
 import { RESERVED_EPOCH } from '../../../src/server/peers/claims.js'
 import type { Server } from '../../../src/server/state.js'
 import { pick } from '../../world/random.js'
 import type { Trial } from './trial.js'
-import { hasEffect, hasLogged } from './trial.js'
+import { hasEffect, hasLogged, isOneIn } from './trial.js'
 
 const REACH = 1000
 const CATCH_UP = 64_000
@@ -54,7 +54,7 @@ export const forgedEpoch: Trial = {
   },
 }
 
-/** A voter that has just started adopts a vote with the epoch that the bounds leave. */
+/** A voter that has just started adopts a vote with the epoch that the bounds leave, even if it drops the hint. */
 export const forgedVote: Trial = {
   isPossible: ({ after: { peer }, event }) =>
     event.kind === 'Started' &&
@@ -70,13 +70,18 @@ export const forgedVote: Trial = {
     const peerEpoch = pick(random, [ceiling, ceiling + 1, MAX_EPOCH])
     const server = copy(after)
     const vote = { ...role.proposal, leader: from, peerEpoch }
-    const effects = server.receive(server.notificationFrom(from, { state: 'LOOKING', vote }))
+    const hasForgedHint = isOneIn(random, 2)
+    const hint = hasForgedHint && { configuration: { ...configuration.lastSeen, version: zxid(MAX_EPOCH, 1) } }
+    const effects = server.receive(server.notificationFrom(from, { state: 'LOOKING', vote, ...hint }))
     const [sent] = effects.flatMap((each) => (each.kind === 'Notify' ? [each.notification] : []))
     const actual = { logs: hasLogged(effects, 'peer.implausible'), vote: sent?.vote, round: sent?.round }
     const expected =
       peerEpoch === MAX_EPOCH
         ? { vote: role.proposal, round: after.peer.round + 1n }
         : { vote: { ...vote, peerEpoch: ceiling }, round: after.peer.round }
-    expect('EDGE-2', `after a vote with epoch ${peerEpoch}`, actual, { logs: peerEpoch > ceiling, ...expected })
+    expect('EDGE-2', `after a vote with epoch ${peerEpoch}`, actual, {
+      logs: peerEpoch > ceiling || hasForgedHint,
+      ...expected,
+    })
   },
 }
