@@ -12,7 +12,7 @@ import { isReconfigurable, serversOf, votersOf, worldTimingOf } from '../../worl
 import { between } from '../combinators.js'
 import type { Episode, Participants, Steps, Workload } from '../episodes.js'
 import { append, crash, cut, either, episodes, heal, isolate, maybe, moveClient, repeat, request } from '../episodes.js'
-import { reset, restart, slowDisk, using, wait, withKnownLeader } from '../episodes.js'
+import { reset, restart, sequence, slowDisk, using, wait, withKnownLeader } from '../episodes.js'
 import { addVoter, removeServer } from './reconfigurations.js'
 
 interface Setting extends Participants {
@@ -168,18 +168,24 @@ export const deposedLeader = workloadOf(() => [syncBesideDeposedLeader, resumeBe
 /** A holder's server has other timeouts than the leader that may expire its session. */
 export const otherTerms = workloadOf(() => [restartBesideDeposedLeader, loseLearner])
 
-/** Mixes all episodes that suit the world. One that is listed twice is taken more often. */
-export const lostContact = workloadOf((options) => [
-  ...[
-    syncBesideDeposedLeader,
-    syncBesideDeposedLeader,
-    resumeBesideDeposedLeader,
-    loseLearner,
-    loseLearner,
-    resumeLate,
-    outliveLeases,
-  ],
-  ...(isReconfigurable(options) ? [forgetNonMember, forgetNonMember, syncDuringReconfiguration] : []).flatMap(
-    (each) => [each, each],
-  ),
+/** An episode that is listed twice is taken more often. */
+const inAnyWorld = workloadOf(() => [
+  syncBesideDeposedLeader,
+  syncBesideDeposedLeader,
+  resumeBesideDeposedLeader,
+  loseLearner,
+  loseLearner,
+  resumeLate,
+  outliveLeases,
 ])
+
+const withJoiners = workloadOf(() => [forgetNonMember, syncDuringReconfiguration])
+
+/**
+ * Mixes all episodes that suit the world. Few worlds are reconfigurable, so each of those gets one of their own
+ * episodes. It comes last, because the others assume the first members.
+ */
+export const lostContact: Workload = (options, length) =>
+  isReconfigurable(options)
+    ? sequence([inAnyWorld(options, length), withJoiners(options, 1)])
+    : inAnyWorld(options, length)
