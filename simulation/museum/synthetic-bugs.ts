@@ -104,7 +104,7 @@ export const syntheticBugs = {
       'Synthetic bug: the leader keeps the ACKs of a follower that reconnects, although TRUNC removes those proposals.',
     breaks: ['BCAST-3', 'BCAST-5'],
     kind: 'safety',
-    variation: { ...faults['leader counts the ACKs of a closed connection'], schedule: 'bursts' },
+    variation: { ...faults['leader counts the ACKs of a closed connection'], schedule: 'reconnectsDuringFsync' },
   },
   'delivery-skipped': {
     title: 'A server skips an entry of its log',

@@ -52,6 +52,19 @@ export const reconnectBeforeCommit: Episode = ({ server, other, third, client })
   [slowDisk(server, 1), slowDisk(third, 1), wait(1000)],
 ]
 
+/**
+ * Like `reconnectBeforeCommit`, but the leader's own copy becomes durable while the follower is away. The ACKs of the
+ * closed connection would then complete a quorum.
+ */
+export const reconnectsDuringFsync = episodes(
+  withKnownLeader(({ server, other, third, client }) => [
+    moveClient(client, server),
+    [slowDisk(server, 1000), slowDisk(third, 1000), repeat(2, append(client)), wait(12, 30)],
+    [reset(server, other), wait(5, 15), flush(server), wait(500)],
+    [slowDisk(server, 1), slowDisk(third, 1), wait(1000)],
+  ]),
+)
+
 /** Makes a server crash halfway through its next truncation, and restarts it. Without a truncation, it keeps running. */
 const crashInTruncation = (server: ServerId): Steps => [
   [{ kind: 'crash', server, at: 'truncation' }, wait(700)],

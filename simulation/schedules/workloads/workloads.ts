@@ -28,6 +28,7 @@ export const workloads = {
   crashesDuringSync: Recovery.crashesDuringSync,
   crashesInNewEpoch: Recovery.crashesInNewEpoch,
   crashesInTruncation: episodes(Recovery.halfTruncatedLeader, Recovery.halfTruncatedFollower),
+  reconnectsDuringFsync: Recovery.reconnectsDuringFsync,
   lostDisks: Recovery.lostDisks,
   damagedRounds: Recovery.damagedRounds,
   churn: Recovery.churn,

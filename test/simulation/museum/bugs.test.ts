@@ -1,10 +1,15 @@
 // Tests that fuzzing detects each museum bug quickly, and that the unmodified core passes the same schedules.
 import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'
+import { makeCaseRunner } from '../../../simulation/fuzzing/case-runner.js'
+import { DEFAULT_DRAW } from '../../../simulation/fuzzing/cases.js'
+import { subjectOf } from '../../../simulation/fuzzing/subject.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { catalogue, needsRefinement } from '../../../simulation/museum/catalogue.js'
 import { checkSteps, REFINEMENT } from '../../../simulation/museum/counterexample.js'
 import { fuzzMutant, withoutBug } from '../../../simulation/museum/fuzz-mutant.js'
+import { sized } from '../../support/campaign.js'
+import { value } from '../../support/decoded.js'
 
 const ids = Object.keys(catalogue) as CatalogueId[] // Object.keys loses the key type.
 
@@ -48,7 +53,7 @@ const foundByWorld: Readonly<Record<Exclude<CatalogueId, (typeof needsRefinement
   'stale-trunc-obeyed': { by: ['RECV-3', 'COMMITTED-DURABLE'], within: 60, seed: 8 },
   'delivered-before-uptodate': { by: ['Q2'], within: 60 },
   'zxid-reused': { by: ['H1'], within: 20 },
-  'stale-ack-counted': { by: ['Q2'], within: 150 },
+  'stale-ack-counted': { by: ['Q2'], within: 20 },
   'delivery-skipped': { by: ['SAME-STATE'], within: 20 },
 }
 
@@ -69,6 +74,20 @@ describe('fuzzing', () => {
 
   it.each(needsRefinement)('misses %s without the refinement checker', { tags: 'full' }, (id) => {
     expect(fuzzMutant(catalogue[id].variation, { seed: 1, schedules: 20 })).toBeUndefined()
+  })
+})
+
+/** One core runs about three times as many schedules in the default minute. */
+const CASES_PER_BUG = 100
+
+// The command draws more varied worlds than `fuzzMutant` does, so it can miss a bug that the tests above find.
+describe('the default search of zab fuzz --bug', () => {
+  it.each(sized<readonly CatalogueId[]>(['stale-ack-counted', 'ZK-1154', 'ZK-1419'], ids))('finds %s', async (id) => {
+    const runner = makeCaseRunner(value(subjectOf(id)), DEFAULT_DRAW)
+    let clause: string | undefined
+    for (let number = 0; number < CASES_PER_BUG && clause === undefined; number += 1)
+      clause = (await runner.run({ level: 'world', seed: 1, number })).run.violation?.clause
+    expect([undefined, 'UNKNOWN']).not.toContain(clause)
   })
 })
 
