@@ -59,7 +59,7 @@ interface Entry {
  */
 const entriesOf = (text: string): readonly Entry[] => {
   const entries: Entry[] = []
-  for (const [index, whole] of text.split('\n').entries()) {
+  for (const [index, whole] of text.split(/\r\n?|\n/).entries()) {
     const part = whole.trim()
     const last = entries.at(-1)
     // An empty part keeps the line numbers in an error about JSON.

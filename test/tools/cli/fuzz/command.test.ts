@@ -300,6 +300,10 @@ describe('zab fuzz --replay', () => {
       expect((await replayFile([passing, held, passing])).status).toBe(0)
     })
 
+    it('ends a comment at a carriage return', async () => {
+      expect((await replayFile([passing, `# why\r${failing}`])).status).toBe(1)
+    })
+
     it.each([
       ['two tokens in one line', `${passing} ${passing}`],
       ['two joined tokens', passing + passing],
