@@ -57,7 +57,7 @@ export interface CampaignSummary {
   readonly progress: Progress
   /** The number of schedules per level of the search. Absent for nodes. */
   readonly levels?: Readonly<Partial<Record<Level, number>>>
-  /** The world's other runs exercise service features, and have no refinement check. Absent without the world. */
+  /** The results of the refinement check in the world's runs. Absent without the world. */
   readonly checkedRuns?: CheckedRuns
   /** The number of times that the checks of whole servers have used each excuse. Absent without that level. */
   readonly excuses?: Readonly<Record<string, number>>
