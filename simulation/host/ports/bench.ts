@@ -205,7 +205,7 @@ export class Bench {
     const network = this.ensemble.network.viewOf(this.nodeOf(id), this.loop.main)
     const accept = (socket: Socket): void => accepted(this.adopt(socket))
     const bound = await network.listen({ ip: this.nodeOf(id).ip, port: PORTS[port] }, accept, () => undefined)
-    return () => void bound.close()
+    return () => bound.close()
   }
 
   private adopt(socket: Socket): Line {

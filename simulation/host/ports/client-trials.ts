@@ -145,6 +145,7 @@ export const CLIENT_TRIALS: Trials = {
     )
     leaving.socket.end()
     await bench.requireClosed([leaving], [staying], 'after the client has ended its half')
+    bench.requireReason('closed_by_peer')
     await perform(bench, staying, [getData('/left/last')])
   },
 
@@ -216,6 +217,21 @@ export const CLIENT_TRIALS: Trials = {
     const pong = line.frames.findIndex((frame) => replyIn(frame, 'ping')?.xid === PING_XID)
     bench.require(pong >= 0 && pong <= count, 'a ping waits behind a request that it holds back')
     bench.require(areCopies(values.toSpliced(pong, 1), count + 1, data), 'a reply is wrong')
+  },
+
+  'continues by itself when a client reads again': async (bench) => {
+    const line = await openSession(bench)
+    const count = 16
+    await perform(bench, line, [create('/resumed', new Uint8Array(TIGHT.bufferUnitBytes / 8))])
+    line.socket.pause()
+    await bench.send(line, framesOf(Array.from({ length: count }, () => getData('/resumed'))))
+    await bench.settle()
+    line.socket.resume()
+    await awaitFrames(bench, line, count)
+    await bench.settle()
+    // A socket does not report when less than its own buffer has left, so that much counts until the next output.
+    const bytes = bench.leader.view?.().clientQueues.outputBytes ?? Infinity
+    bench.require(bytes < line.socket.writableHighWaterMark, `it counts ${bytes} bytes of output that have left`)
   },
 
   'closes a client that leaves too many events unread': async (bench) => {

@@ -66,8 +66,8 @@ export const LEARNER_TRIALS: Trials = {
     await perform(bench, writer, [create('/paced')])
     const observer = await join(bench)
     const { line } = observer
-    /** Each write fills the smallest window. */
-    const write = (count: number, bytes: number = limits.unpacedBytes): Promise<void> => {
+    /** Each change fills the smallest window. */
+    const change = (count: number, bytes: number = limits.unpacedBytes): Promise<void> => {
       const request = { op: 'setData', path: '/paced', data: new Uint8Array(bytes), version: -1 } as const
       return perform(
         bench,
@@ -77,7 +77,7 @@ export const LEARNER_TRIALS: Trials = {
     }
     const dataBytes = (): number => line.input.length
     const [startMs, startBytes, pings] = [loop.nowMs, dataBytes(), observer.count('PING')]
-    await write(3)
+    await change(3)
     await loop.sleep(startMs + initLimit * tickTimeMs - PROMPT_MS - loop.nowMs)
     bench.require(dataBytes() < startBytes + 2 * limits.unpacedBytes, 'it sends beyond the window')
     bench.require(observer.count('PING') >= pings + initLimit, 'its PINGs wait behind other packets')
@@ -85,15 +85,16 @@ export const LEARNER_TRIALS: Trials = {
     await bench.await(() => dataBytes() >= startBytes + 2 * limits.unpacedBytes, 'a receipt releases no packet')
     await bench.requireClosed([], [line], 'before initLimit')
     if (random.below(2) === 0) {
-      // One write has waited since the start.
+      // One change has waited since the start.
       await loop.sleep(2 * PROMPT_MS)
       observer.confirm()
       await bench.requireClosed([line], [], 'after initLimit')
-      return bench.requireReason('learner_lagging')
+      bench.requireReason('learner_lagging')
+      return
     }
-    await write(4, LARGE_BYTES)
+    await change(4, LARGE_BYTES)
     await bench.requireClosed([], [line], 'whose output fits')
-    await write(1, LARGE_BYTES)
+    await change(1, LARGE_BYTES)
     await bench.requireClosed([line], [], 'whose output is too large')
     bench.requireReason('output_unread')
   },

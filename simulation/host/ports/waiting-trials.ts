@@ -32,7 +32,6 @@ const WORKING: Path = { what: 'admits it', state: 'Works', react: respond('Admit
 const PATHS: readonly Path[] = [
   { what: 'does not listen', state: 'Unreachable' },
   { ...WORKING, what: 'has no quorum port', state: 'Unreachable', lacksQuorumPort: true },
-  { ...WORKING, what: 'has lost its name', state: 'Unresolved', lacksName: true },
   { what: 'is another server', state: 'Unreachable', react: respond('Admitted', 9) },
   { what: 'does not list it', state: 'NotMember', react: respond('NotMember') },
   { what: 'rejects it', state: 'Refused', react: respond('Refused') },
@@ -105,6 +104,9 @@ export const WAITING_TRIALS: Trials = {
 
   'uses the last known addresses while DNS is slow or down, and runs one slow lookup at a time': async (bench) => {
     const { dns } = bench.ensemble.network
+    await requireVerdict(bench, WORKING)
+    // Another machine may have the last known address of a name that was removed.
+    await requireVerdict(bench, { ...WORKING, what: 'has lost its name', state: 'Unresolved', lacksName: true })
     await requireVerdict(bench, { what: 'does not listen', state: 'Unreachable' })
     Object.assign(dns, { delayMs: SLOW_DNS_MS, isFailing: bench.random.below(2) === 0 })
     await requireVerdict(bench, WORKING)
