@@ -2,6 +2,7 @@
 import { type Either, getOrElse, isLeft, isRight } from 'fp-ts/lib/Either.js'
 import { NOT_SERVING } from '../../admin/commands.js'
 import { type Load, type Report, REPORT_WORD, reportCodec } from '../../admin/report.js'
+import { REVOKED_KEY } from '../../configuration/revocations.js'
 import { type SharedSettings, sharedSettingsOf } from '../../configuration/shared-settings.js'
 import { type Configuration, type Member, type ServerId, staticConfiguration } from '../../core/configuration.js'
 import { type Address, isLoopbackHost, isWildcardHost, showAddress } from '../../service/configuration/host.js'
@@ -161,8 +162,14 @@ const valueIn = (text: string, prefix: string): string | undefined =>
     .find((line) => line.startsWith(prefix))
     ?.slice(prefix.length)
 
-/** `conf` has only the timeouts and one limit, and only if its word is enabled. */
-const settingsIn = (conf: string): SharedSettings => sharedSettingsOf((key) => valueIn(conf, `${key}=`))
+/**
+ * Returns the settings of Apache ZooKeeper or release 0.2.0, neither of which enforces a revocation. `conf` has only the
+ * timeouts and one limit, and only if its word is enabled.
+ */
+const settingsIn = (conf: string): SharedSettings => ({
+  ...sharedSettingsOf((key) => valueIn(conf, `${key}=`)),
+  [REVOKED_KEY]: '',
+})
 
 const membershipIn = (conf: string): Membership | undefined => {
   const id = Number(valueIn(conf, 'serverId='))

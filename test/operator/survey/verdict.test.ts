@@ -3,6 +3,7 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { checkFit } from '../../../src/admin/misfits.js'
 import { type Report, REPORT_WORD, reportOf } from '../../../src/admin/report.js'
+import { REVOKED_KEY } from '../../../src/configuration/revocations.js'
 import { COMPARE_FIRST } from '../../../src/server/log-event.js'
 import { NO_LEADER } from '../../../src/server/reports/waiting.js'
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
@@ -367,4 +368,14 @@ it.each([
 ])('compares the tickTime %i of Apache ZooKeeper', async (apacheTickTime, keys) => {
   const { drift } = await verdictFor({ apache: [3], apacheTickTime, watches: 0 }, 1)
   expect(drift.map(({ key }) => key)).toEqual(keys)
+})
+
+it.each([
+  ['billing:7', [REVOKED_KEY]],
+  ['', []],
+])('compares the revocations "%s" with release 0.2.0, which reports and enforces none', async (revoked, keys) => {
+  const current = { settings: { [REVOKED_KEY]: revoked } }
+  const verdict = await verdictFor({ 1: current, 2: current, 3: { settings: undefined } }, 1)
+  expect(verdict.drift.map(({ key }) => key)).toEqual(keys)
+  expect(showVerdict(verdict).includes('authority.pem')).toBe(keys.length > 0)
 })

@@ -1,7 +1,8 @@
 /** Formats the verdict of `zab status` for people. */
+import { REVOKED_KEY } from '../../../src/configuration/revocations.js'
 import { serversOf } from '../../../src/server/reason.js'
 import { plainLine } from '../../../src/wire/plain-text.js'
-import { showDrift } from '../../../src/operator/survey/drift.js'
+import { type Drift, showDrift } from '../../../src/operator/survey/drift.js'
 import { type Finding, splitRemedy } from '../../../src/operator/survey/findings.js'
 import type { Row, Verdict } from '../../../src/operator/survey/verdict.js'
 import { alignColumns } from '../../../src/text/tables.js'
@@ -11,8 +12,10 @@ const COLUMNS = ['id', 'address', 'role', 'ready', 'zxid', 'version'] as const
 const WHY_UNPROTECTED =
   ', until all members have joined with Zab 0.2.0 or later, and none has `public` in sessionSecrets'
 
-const IF_SETTINGS_DIFFER =
-  'Unless you are changing these settings now, make them equal, as in docs/operate.md#change-a-setting'
+const remedyFor = ({ key }: Drift): string =>
+  key === REVOKED_KEY
+    ? 'Some servers accept revoked certificates. Finish any upgrade, run "zab member refresh", and install each folder\'s authority.pem'
+    : 'Unless you are changing these settings now, make them equal, as in docs/operate.md#change-a-setting'
 
 /** Returns a table of the servers, the findings, the three answers and the next step. */
 export const showVerdict = ({
@@ -30,7 +33,7 @@ export const showVerdict = ({
     '',
     ...showFindings(findings),
     ...drift.map((each) => `warning: ${showDrift(each)} [settings]`),
-    ...(drift.length === 0 ? [] : [IF_SETTINGS_DIFFER]),
+    ...new Set(drift.map(remedyFor)),
     `Protects new sessions: ${protectsNewSessions}${protectsNewSessions === 'no' ? WHY_UNPROTECTED : ''}`,
     `Survives the loss of its leader: ${survivesLeaderLoss}`,
     `May be stopped now: ${showStops(mayStop, overloadedByStop)}`,
