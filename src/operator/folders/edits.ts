@@ -1,6 +1,7 @@
 /** Finds the edits of derived files, and says how to move each into the source or to discard it. Pure. */
 import path from 'node:path'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
+import { isSecretKey } from '../../configuration/keys.js'
 import { parsePropertiesFile } from '../../configuration/properties-file.js'
 import { isRevocationBlock, revocationsIn } from '../../configuration/revocations.js'
 import { shellQuote } from '../../configuration/shell-quote.js'
@@ -41,8 +42,6 @@ const indent = (line: string): string => `  ${line}`
 const commandOn = ({ out }: Contents, program: string, ...names: readonly string[]): string =>
   indent([program, ...names.map((name) => shellQuote(path.join(out, name)))].join(' '))
 
-const SECRET = /(?:secrets|password|superDigest)$/i
-
 const editOfZooCfg = (source: Source, server: KnownServer, contents: Contents): readonly string[] => {
   const { id } = server.member
   const name = serverFileOf(id, 'zooCfg')
@@ -55,10 +54,10 @@ const editOfZooCfg = (source: Source, server: KnownServer, contents: Contents): 
   const lines = linesFor(source.settings, server, new Map(keys.map((key) => [key, present.get(key)])))
   if (isLeft(settingsOf({ ...source, settings: new Map([...source.settings, ...lines]) }, server)))
     return [`${file} has an edit of ${keys.join(', ')} that server ${id} cannot use.`, ...discard]
-  const hasSecret = [...lines.keys()].some((key) => SECRET.test(key))
+  const hasSecret = lines.keys().some(isSecretKey)
   return [
     `${file} has an edit of ${keys.join(', ')}. To keep it, append these lines to ${path.join(contents.out, FILES.settings)}:`,
-    ...[...lines].map(([key, value]) => indent(renderProperty(key, SECRET.test(key) ? 'SECRET' : value))),
+    ...[...lines].map(([key, value]) => indent(renderProperty(key, isSecretKey(key) ? 'SECRET' : value))),
     ...(hasSecret ? ['In place of SECRET, write the value from the edited file.'] : []),
     `Without "server.${id}.", a setting applies to all servers, including new ones.`,
     ...discard,
@@ -115,10 +114,14 @@ const editOfPassword = ({ adminPassword = '' }: Source, contents: Contents): rea
   )
   if (present === '' || present === stored) return []
   return [
-    `${path.join(contents.out, FILES.adminPassword)} differs from the source. To keep it, run:`,
-    commandOn(contents, 'cp', FILES.adminPassword, FILES.password),
+    `${path.join(contents.out, FILES.adminPassword)} differs from ${FILES.password}, and either may be the edited one.`,
     ...(stored === ''
       ? []
-      : ['To discard the edit, run:', commandOn(contents, 'cp', FILES.password, FILES.adminPassword)]),
+      : [
+          "To discard it, and use the source's password, run:",
+          commandOn(contents, 'cp', FILES.password, FILES.adminPassword),
+        ]),
+    "To keep it, and overwrite the source's password, run:",
+    commandOn(contents, 'cp', FILES.adminPassword, FILES.password),
   ]
 }

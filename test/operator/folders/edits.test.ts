@@ -138,6 +138,12 @@ describe('a setting', () => {
     value(await mine.issue('h4'))
     expect(mine.valuesOf('sessionSecrets')).toEqual([secret, secret, secret, secret])
   })
+
+  it.each(['sessionSecret', 'sessionSecrets.old'])('with the misspelt key %s is not printed either', async (key) => {
+    const mine = await created()
+    mine.append('server.2/zoo.cfg', `${key}=hunter2\n`)
+    expect(await refusalIn(mine)).not.toContain('hunter2')
+  })
 })
 
 const LIST = pem('X509 CRL', 'stolen')
