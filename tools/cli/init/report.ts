@@ -171,6 +171,7 @@ export const reportRevoked = ({ ensemble, issued }: Written, name: string): Init
     ...copies.map(({ file, host, place }) => indent(`${file} to ${place} on ${host}`)),
     'Running servers reload it within seconds, and log tls.revoked. Release 0.2.0 rejects it, so finish an upgrade first.',
     ...(certificate === undefined ? [] : [`If ${name} is to connect again, give it the new ${certificate}.`]),
+    ...(name === 'admin' ? ["The admin's password stays valid. To change it, see SECURITY.md#revoked-clients"] : []),
   ].join('\n')
   return { text, facts: { copies, certificate } }
 }
