@@ -10,12 +10,12 @@ import {
 } from '../../configuration/revocations.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import { clientsOf } from './client-files.js'
-import { blocksIn, type Contents, readContents } from './contents.js'
+import { blocksIn, type Contents } from './contents.js'
 import type { FolderHost } from './host.js'
 import { clientFilesOf, FILES } from './layout.js'
 import { checkNewServer } from './new-server.js'
 import { sourceIn } from './read.js'
-import { type Outcome, refuse, refuseFailure } from './refusal.js'
+import { type Outcome, refuse } from './refusal.js'
 import {
   type ExistingEnsemble,
   filedServersIn,
@@ -38,29 +38,15 @@ import {
   withFreePorts,
 } from './server-specs.js'
 import { APPLICATION_NAME, revocationsOf, type Source } from './source.js'
-import { type Plan, whileLocked, writePlan, type Written } from './write.js'
+import { type Plan, withDirectory, writePlan, type Written } from './write.js'
 
 /** Reads the source, and runs `work` while no other command writes to the directory. */
 const withSource = <A>(
   host: Pick<FolderHost, 'files' | 'lock'>,
   out: string,
   work: (source: Source, contents: Contents) => Promise<Outcome<A>>,
-): Promise<Outcome<A>> => {
-  const run = async () => {
-    // The lock would leave a file in a directory that is not ours.
-    const first = await readContents(host.files, out)
-    if (isLeft(first)) return first
-    const checked = first.right.files.has(FILES.roster) ? first : sourceIn(first.right)
-    return isLeft<unknown>(checked) ? checked : whileLocked(host, out, readAndWork)
-  }
-  const readAndWork = async () => {
-    const contents = await readContents(host.files, out)
-    if (isLeft(contents)) return contents
-    const source = sourceIn(contents.right)
-    return isLeft(source) ? source : work(source.right, contents.right)
-  }
-  return run().catch(refuseFailure)
-}
+): Promise<Outcome<A>> =>
+  withDirectory(host, out, (contents) => map((source: Source) => () => work(source, contents))(sourceIn(contents)))
 
 /** Returns the servers that the directory knows. It refuses whatever would stop a later change of the directory. */
 export const readEnsemble = (
@@ -68,16 +54,15 @@ export const readEnsemble = (
   out: string,
 ): Promise<Outcome<ExistingEnsemble>> => withSource(host, out, ({ ensemble }) => Promise.resolve(right(ensemble)))
 
-/** Writes what `decide` makes of the source. Also returns the plan. */
-const update = <P extends Plan>(
+/** Writes what `decide` makes of the source. */
+const update = (
   host: FolderHost,
   out: string,
-  decide: (source: Source, contents: Contents) => Outcome<P> | Promise<Outcome<P>>,
-): Promise<Outcome<Written & { readonly plan: P }>> =>
+  decide: (source: Source, contents: Contents) => Outcome<Plan> | Promise<Outcome<Plan>>,
+): Promise<Outcome<Written>> =>
   withSource(host, out, async (source, contents) => {
     const plan = await decide(source, contents)
-    if (isLeft(plan)) return plan
-    return map((written: Written) => ({ ...written, plan: plan.right }))(await writePlan(host, contents, plan.right))
+    return isLeft(plan) ? plan : writePlan(host, contents, plan.right)
   })
 
 /** Returns the plan that records what the running servers report. They know later revocations than an old copy does. */
@@ -110,14 +95,14 @@ export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers)
  * Refreshes the folders, and writes that of a new observer. Its id is always new, so no id can get two folders.
  * @param leaving the member that leaves as the new server joins
  */
-export const issueServer = async (
+export const issueServer = (
   host: FolderHost,
   out: string,
   entry: NewHost,
   live: LiveMembers,
   leaving: ServerId | undefined,
-): Promise<Outcome<Written & { readonly member: Member }>> => {
-  const written = await update(host, out, (before): Outcome<Plan & { readonly member: Member }> => {
+): Promise<Outcome<Written & { readonly member: Member }>> =>
+  withSource(host, out, async (before, contents) => {
     const refreshed = following(before, live, 'issue')
     const current = refreshed.source.ensemble
     const staying = serversWith(current, 'member')
@@ -127,11 +112,11 @@ export const issueServer = async (
     const problem = checkSharedHosts([...staying, spec], current) ?? checkAddresses([...staying, spec])
     if (problem !== undefined) return refuse('bad-request', problem)
     const source = { ...refreshed.source, ensemble: withCandidate(current, spec, leaving) }
-    const plan = { ...refreshed, source, newIds: [spec.id], member: advertisedMemberOf(spec) }
-    return map(() => plan)(checkNewServer(source, spec.id, current, live.sessionKeyIds))
+    const settled = checkNewServer(source, spec.id, current, live.sessionKeyIds)
+    if (isLeft(settled)) return settled
+    const written = await writePlan(host, contents, { ...refreshed, source, newIds: [spec.id] })
+    return isLeft(written) ? written : right({ ...written.right, member: advertisedMemberOf(spec) })
   })
-  return isLeft(written) ? written : right({ ...written.right, member: written.right.plan.member })
-}
 
 /**
  * Replaces the certificates of all servers and clients.

@@ -6,17 +6,17 @@ import type { Files } from '../../host/host.js'
 import { removeDurably } from '../../storage/file-operations.js'
 import { LOCK } from '../../storage/names.js'
 import { connectStringOf, renderClientFile } from './client-files.js'
-import { blocksIn, type Contents, folderIdsIn, readContents, textIn } from './contents.js'
+import { blocksIn, type Contents, folderIdsIn, textIn } from './contents.js'
 import type { FolderHost } from './host.js'
 import { CLIENTS, FILES, folderOf, hostPathsOf, type Layout, serverFileOf } from './layout.js'
 import { sourceIn } from './read.js'
-import { type Outcome, refuse, refuseFailure } from './refusal.js'
+import { type Outcome, refuse } from './refusal.js'
 import { emptyEnsemble, withListedMembers } from './roster.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from './secrets.js'
 import { advertisedEnsembleOf, advertisedMemberOf, checkSharedHosts, type ServerSpec } from './server-specs.js'
 import { initialSettings } from './settings.js'
 import type { Source } from './source.js'
-import { whileLocked, writeFile, writePlan, type Written } from './write.js'
+import { withDirectory, type Work, writeFile, writePlan, type Written } from './write.js'
 
 /** Writes the authority, the source and the folders. A repetition succeeds until the ensemble is known to have started. */
 export const createEnsemble = (
@@ -88,41 +88,27 @@ export const createPlaintextEnsemble = (
 
 interface Creation<A> {
   /** Writes all files to an empty directory. */
-  readonly write: () => Promise<Outcome<A>>
+  readonly write: Work<A>
   /** Returns how to report the result again, if the same command has written these contents. */
-  readonly repeat: (contents: Contents) => (() => Promise<Outcome<A>>) | undefined
+  readonly repeat: (contents: Contents) => Work<A> | undefined
 }
 
 const create = async <A>(host: FolderHost, layout: Layout, specs: readonly ServerSpec[], creation: Creation<A>) => {
-  const [{ files }, { out }] = [host, layout]
   const shared = checkSharedHosts(specs, layout)
   if (shared !== undefined) return refuse('bad-request', shared)
-  const choose = async (): Promise<Outcome<() => Promise<Outcome<A>>>> => {
-    const read = await readContents(files, out)
-    if (isLeft(read)) return read
-    const work = isVacant(read.right) ? () => startOver(files, read.right, creation.write) : creation.repeat(read.right)
+  return withDirectory(host, layout.out, (contents): Outcome<Work<A>> => {
+    const work = isVacant(contents) ? () => startOver(host.files, contents, creation.write) : creation.repeat(contents)
     const remedy =
       'Use --out-dir to choose another directory, --renew to renew certificates, or zab member to change the servers'
-    return work === undefined ? refuse('not-empty', `${out} is not empty. ${remedy}`) : right(work)
-  }
-  const run = async (): Promise<Outcome<A>> => {
-    // The lock would leave a file in a directory that is not ours.
-    const first = await choose()
-    if (isLeft(first)) return first
-    await files.makeDirectory(out)
-    return whileLocked(host, out, async () => {
-      const work = await choose()
-      return isLeft(work) ? work : work.right()
-    })
-  }
-  return run().catch(refuseFailure)
+    return work === undefined ? refuse('not-empty', `${layout.out} is not empty. ${remedy}`) : right(work)
+  })
 }
 
 const isVacant = ({ names }: Contents): boolean =>
   names.some((name) => name.startsWith(FILES.unfinished)) || names.every((name) => name.startsWith(LOCK))
 
 /** No command has reported the files beside the marker, so no server can be using them. */
-const startOver = async <A>(files: Files, contents: Contents, write: Creation<A>['write']): Promise<Outcome<A>> => {
+const startOver = async <A>(files: Files, contents: Contents, write: Work<A>): Promise<Outcome<A>> => {
   const { out } = contents
   // An interrupted attempt may have created `out` without making its name durable.
   await files.syncDirectory(path.dirname(out))

@@ -5,7 +5,7 @@ import { revocationsIn } from '../../configuration/revocations.js'
 import { type Contents, folderIdsIn, textIn, trustIn } from './contents.js'
 import { checkEdits } from './edits.js'
 import { FILES, serverFileOf } from './layout.js'
-import { migrate } from './migrate.js'
+import { migrate, oldRosterIn } from './migration/migrate.js'
 import { type Outcome, refuse } from './refusal.js'
 import { highestOf } from './roster.js'
 import { readSettings } from './settings.js'
@@ -18,10 +18,11 @@ export const sourceIn = (contents: Contents): Outcome<Source> => {
     return refuse('unusable', `zab init has not finished writing ${out}. Repeat that command`)
   const text = textIn(contents, FILES.roster)
   if (text === undefined) return migrate(contents, undefined)
-  const read = readRoster(text, out)
+  const old = oldRosterIn(text)
+  const read = readRoster(old?.text ?? text, out)
   const remedy = 'Use the release that wrote it, or restore it from your copy'
   if (isLeft(read)) return refuse('unusable', `${path.join(out, FILES.roster)}: ${read.left}. ${remedy}`)
-  if (read.right.format === 1) return migrate(contents, read.right)
+  if (old !== undefined) return migrate(contents, { ...read.right, ...old })
   return chain((source: Source) => checkEdits(source, contents))(withInputs(read.right, contents))
 }
 

@@ -1,11 +1,11 @@
 /** The content of the folder `source`, from which all else is derived, and the format of its roster.json. Pure. */
-import { type Either, isLeft, isRight, left, map, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, left, map, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { NO_REVOCATIONS, type Revocations, revocationsIn } from '../../configuration/revocations.js'
 import { lineOf } from '../../configuration/server-lines.js'
 import type { Zxid } from '../../core/zxid.js'
 import { parseMemberLine } from '../../service/configuration/server-line.js'
-import { type Fields, oneOf, optional, readJson, record, wholeNumber } from '../../wire/json.js'
+import { oneOf, optional, readJson, record, wholeNumber } from '../../wire/json.js'
 import type { ExistingEnsemble, KnownServer, Roster } from './roster.js'
 import type { Values } from './settings.js'
 
@@ -33,25 +33,11 @@ export const revocationsOf = ({ trusted }: Source): Revocations => revocationsIn
 /** The part of the source that roster.json holds. */
 export type Recorded = Pick<Source, 'applications' | 'ensemble' | 'migrated'>
 
-/** The fields that only release 0.2.0 has written. */
-interface OldFields {
-  readonly format: 1
-  readonly hasStarted: boolean
-  readonly adminPassword: string | undefined
-  /** The checksums of the PEM blocks that all folders have received, and of edited lines that the roster reflects. */
-  readonly seen: readonly string[]
-}
-
-export type OldRecorded = Omit<Recorded, 'migrated'> & OldFields
-
 type StoredServer = Omit<KnownServer, 'member'> & { readonly line: string }
 
-interface Common extends Omit<Roster, 'founders' | 'servers'>, Pick<Source, 'applications'> {
-  readonly servers: readonly StoredServer[]
-}
-
-interface Stored extends Common, Pick<Roster, 'founders'>, Pick<Source, 'migrated'> {
+interface Stored extends Omit<Roster, 'servers'>, Omit<Recorded, 'ensemble'> {
   readonly format: 2
+  readonly servers: readonly StoredServer[]
 }
 
 /** An application's name becomes a file name and a certificate's subject, which has at most 64 characters. */
@@ -60,7 +46,8 @@ export const APPLICATION_NAME = /^[a-z][a-z\d-]{0,63}$/
 const natural = wholeNumber(0, Number.MAX_SAFE_INTEGER)
 const texts = t.readonlyArray(t.string)
 
-const common: Fields<Common> = {
+const storedCodec = record<Stored>('a roster', {
+  format: t.literal(2),
   isForSystemd: t.boolean,
   ensembleId: optional(t.string),
   version: record<Zxid>('a version', { epoch: natural, counter: natural }),
@@ -79,21 +66,8 @@ const common: Fields<Common> = {
   ),
   groups: texts,
   applications: texts,
-}
-
-const storedCodec = record<Stored>('a roster', {
-  format: t.literal(2),
-  ...common,
   founders: t.readonlyArray(natural),
   migrated: texts,
-})
-
-const oldCodec = record<Common & OldFields>('a roster', {
-  format: t.literal(1),
-  ...common,
-  hasStarted: t.boolean,
-  adminPassword: optional(t.string),
-  seen: texts,
 })
 
 /** Formats roster.json. Equal content gives equal text. */
@@ -108,23 +82,16 @@ export const renderRoster = ({ applications, ensemble, migrated }: Recorded): st
 }
 
 /** Parses the roster.json of the directory `out`, or returns what is wrong with it. */
-export const readRoster = (
-  text: string,
-  out: string,
-): Either<string, (Recorded & Pick<Stored, 'format'>) | OldRecorded> => {
-  const isOld = isRight(readJson(t.type({ format: t.literal(1) }), text))
-  const read: Either<string, Stored | (Common & OldFields)> = isOld
-    ? readJson(oldCodec, text)
-    : readJson(storedCodec, text)
+export const readRoster = (text: string, out: string): Either<string, Recorded> => {
+  const read = readJson(storedCodec, text)
   if (isLeft(read)) return read
-  const { applications, ensembleId, groups, isForSystemd, lastId, version } = read.right
+  const { applications, ensembleId, founders, groups, isForSystemd, lastId, migrated, version } = read.right
   const invalid = applications.find((name) => !APPLICATION_NAME.test(name))
   if (invalid !== undefined) return left(`${JSON.stringify(invalid)} is not the name of an application`)
   const servers = traverseArray(readServer)(read.right.servers)
   if (isLeft(servers)) return servers
-  const founders = read.right.format === 1 ? [] : read.right.founders
   const ensemble = { out, isForSystemd, ensembleId, founders, version, lastId, servers: servers.right, groups }
-  return right({ ...read.right, ensemble })
+  return right({ applications, ensemble, migrated })
 }
 
 const readServer = ({ line, ...rest }: StoredServer): Either<string, KnownServer> =>

@@ -3,19 +3,19 @@
  * command completes an interrupted one. When a command returns, every file is durable.
  */
 import path from 'node:path'
-import { isLeft, isRight, right } from 'fp-ts/lib/Either.js'
+import { chain, isLeft, isRight, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../core/configuration.js'
 import type { Files } from '../../host/host.js'
 import type { Lock } from '../../host/lock.js'
 import { sleep } from '../../host/runtime/wait.js'
 import { StorageFailure } from '../../storage/error.js'
 import { removeDurably, replaceFile, temporaryOf, withFile } from '../../storage/file-operations.js'
-import { blocksIn, type Contents, folderIdsIn } from './contents.js'
+import { blocksIn, type Contents, folderIdsIn, readContents } from './contents.js'
 import { derive, describeChanges, type Write } from './derive.js'
 import type { FolderHost } from './host.js'
 import { authorityIn, checkAuthorityExpiry, requestsFor } from './issuing.js'
 import { CLIENTS, FILES, folderOf, hostPathsOf, SERVER_FILES, serverFileOf } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type Outcome, refuse, refuseFailure } from './refusal.js'
 import { type ExistingEnsemble, filedServersIn } from './roster.js'
 import type { Source } from './source.js'
 
@@ -51,12 +51,31 @@ const LOCK_POLL_MS = 100
 /** A command holds the lock only while it writes, or while it looks for running servers. */
 const LOCK_PATIENCE_MS = 30_000
 
-/** Runs `work` while no other command writes to the existing directory `out`. */
-export const whileLocked = async <A>(
-  host: Pick<FolderHost, 'lock'>,
+/** What a command does while it holds the lock. */
+export type Work<A> = () => Promise<Outcome<A>>
+
+/** Reads the directory `out`, and runs what `choose` returns, while no other command writes there. */
+export const withDirectory = <A>(
+  host: Pick<FolderHost, 'files' | 'lock'>,
   out: string,
-  work: () => Promise<Outcome<A>>,
+  choose: (contents: Contents) => Outcome<Work<A>>,
 ): Promise<Outcome<A>> => {
+  const run = async (): Promise<Outcome<A>> => {
+    // The lock would leave a file in a directory that is not ours.
+    const first = await readContents(host.files, out)
+    if (isLeft(first)) return first
+    const checked = first.right.files.has(FILES.roster) ? first : choose(first.right)
+    if (isLeft<unknown>(checked)) return checked
+    if (first.right.names.length === 0) await host.files.makeDirectory(out)
+    return whileLocked(host, out, async () => {
+      const work = chain(choose)(await readContents(host.files, out))
+      return isLeft(work) ? work : work.right()
+    })
+  }
+  return run().catch(refuseFailure)
+}
+
+const whileLocked = async <A>(host: Pick<FolderHost, 'lock'>, out: string, work: Work<A>): Promise<Outcome<A>> => {
   for (let waitedMs = 0; waitedMs < LOCK_PATIENCE_MS; waitedMs += LOCK_POLL_MS) {
     const lock = await tryLock(host, out)
     if (lock !== undefined) return work().finally(lock.release)

@@ -4,21 +4,41 @@
  */
 import path from 'node:path'
 import { isLeft, map, right } from 'fp-ts/lib/Either.js'
-import { isGeneratedZooCfg, GENERATED_HEADER } from '../../configuration/generated.js'
-import { removalOf, removedMembersIn, valueIn } from '../../configuration/server-lines.js'
-import { checkEncoding } from '../../configuration/text-file.js'
-import type { ServerId } from '../../core/configuration.js'
-import { showError } from '../../service/configuration/error.js'
-import { parseId } from '../../service/configuration/server-line.js'
-import { type Contents, folderIdsIn, textIn, trustIn } from './contents.js'
-import { FILES, serverFileOf } from './layout.js'
-import { type Folder, readFolders, usesSystemdPaths, withLinesOf } from './migrate-members.js'
-import { checksumOfValues, editedSettings, oldStampIn } from './migrate-settings.js'
-import { type Outcome, refuse } from './refusal.js'
-import { emptyEnsemble, type ExistingEnsemble, filedServersIn, highestOf, serverIn } from './roster.js'
-import { isRosterKey, valuesIn } from './settings.js'
-import type { OldRecorded, Source } from './source.js'
-import { checksumOf, stampIn } from './stamp.js'
+import * as t from 'io-ts'
+import { isGeneratedZooCfg, GENERATED_HEADER } from '../../../configuration/generated.js'
+import { removalOf, removedMembersIn, valueIn } from '../../../configuration/server-lines.js'
+import { checkEncoding } from '../../../configuration/text-file.js'
+import type { ServerId } from '../../../core/configuration.js'
+import { showError } from '../../../service/configuration/error.js'
+import { parseId } from '../../../service/configuration/server-line.js'
+import { optional, readJson } from '../../../wire/json.js'
+import { type Contents, folderIdsIn, textIn, trustIn } from '../contents.js'
+import { FILES, serverFileOf } from '../layout.js'
+import { type Folder, readFolders, usesSystemdPaths, withLinesOf } from './members.js'
+import { checksumOfValues, editedSettings, oldStampIn } from './settings.js'
+import { type Outcome, refuse } from '../refusal.js'
+import { emptyEnsemble, type ExistingEnsemble, filedServersIn, highestOf, serverIn } from '../roster.js'
+import { isRosterKey, valuesIn } from '../settings.js'
+import type { Recorded, Source } from '../source.js'
+import { checksumOf, stampIn } from '../stamp.js'
+
+const oldFields = t.type({
+  format: t.literal(1),
+  hasStarted: t.boolean,
+  adminPassword: optional(t.string),
+  /** The checksums of the PEM blocks that all folders have received, and of edited lines that the roster reflects. */
+  seen: t.readonlyArray(t.string),
+})
+
+type OldRecorded = Recorded & Omit<t.TypeOf<typeof oldFields>, 'format'>
+
+/** Splits the roster.json of release 0.2.0 into a text in today's format, and the fields that this format lacks. */
+export const oldRosterIn = (text: string) => {
+  const read = readJson(oldFields, text)
+  if (isLeft(read)) return undefined
+  const { adminPassword, hasStarted, seen, ...rest } = read.right
+  return { adminPassword, hasStarted, seen, text: JSON.stringify({ ...rest, format: 2, founders: [], migrated: [] }) }
+}
 
 /** Returns the source with all edits. Without a roster, all folders count as edited. */
 export const migrate = (contents: Contents, stored: OldRecorded | undefined): Outcome<Source> => {

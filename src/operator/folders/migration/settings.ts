@@ -1,12 +1,12 @@
 /** The part of the migration that takes the edited settings of the folders into settings.cfg. Pure. */
 import path from 'node:path'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
-import type { Entry } from '../../service/configuration/properties.js'
-import { type Contents, textIn } from './contents.js'
-import { FILES, serverFileOf } from './layout.js'
-import type { Folder } from './migrate-members.js'
-import { type Outcome, refuse } from './refusal.js'
-import { type ExistingEnsemble, filedServersIn, type KnownServer, type Roster, serversWith } from './roster.js'
+import type { Entry } from '../../../service/configuration/properties.js'
+import { type Contents, textIn } from '../contents.js'
+import { FILES, serverFileOf } from '../layout.js'
+import type { Folder } from './members.js'
+import { type Outcome, refuse } from '../refusal.js'
+import { type ExistingEnsemble, filedServersIn, type KnownServer, type Roster, serversWith } from '../roster.js'
 import {
   differingKeys,
   inheritedValuesOf,
@@ -20,9 +20,9 @@ import {
   type Values,
   valuesIn,
   valuesOf,
-} from './settings.js'
-import { checksumOf } from './stamp.js'
-import { OLD_STAMP } from './zoo-cfg.js'
+} from '../settings.js'
+import { checksumOf } from '../stamp.js'
+import { OLD_STAMP } from '../zoo-cfg.js'
 
 /** Returns the checksums that release 0.2.0 has written for a zoo.cfg's settings, its other lines and its trust store. */
 export const oldStampIn = (text: string) => {

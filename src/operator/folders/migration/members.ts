@@ -4,16 +4,16 @@
  */
 import path from 'node:path'
 import { isLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
-import { editableOf } from '../../configuration/editable-file.js'
-import { memberOf, membersIn, removedMembersIn, valueIn } from '../../configuration/server-lines.js'
-import type { Settings } from '../../configuration/settings.js'
-import { parse } from '../../configuration/zoo-cfg.js'
-import type { Member, ServerId } from '../../core/configuration.js'
-import { ZERO } from '../../core/zxid.js'
-import { errorLines, showError } from '../../service/configuration/error.js'
-import { type Contents, folderIdsIn, textIn } from './contents.js'
-import { folderOf, serverFileOf, SYSTEMD_PATHS } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { editableOf } from '../../../configuration/editable-file.js'
+import { memberOf, membersIn, removedMembersIn, valueIn } from '../../../configuration/server-lines.js'
+import type { Settings } from '../../../configuration/settings.js'
+import { parse } from '../../../configuration/zoo-cfg.js'
+import type { Member, ServerId } from '../../../core/configuration.js'
+import { ZERO } from '../../../core/zxid.js'
+import { errorLines, showError } from '../../../service/configuration/error.js'
+import { type Contents, folderIdsIn, textIn } from '../contents.js'
+import { folderOf, serverFileOf, SYSTEMD_PATHS } from '../layout.js'
+import { type Outcome, refuse } from '../refusal.js'
 import {
   adoptedServerOf,
   type ExistingEnsemble,
@@ -23,7 +23,7 @@ import {
   serversWith,
   type Standing,
   withServers,
-} from './roster.js'
+} from '../roster.js'
 
 /** A valid zoo.cfg in a server's folder. */
 export interface Folder {
