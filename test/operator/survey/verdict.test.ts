@@ -326,7 +326,7 @@ it.each<[string, Setup, action: string | undefined, servers: readonly number[] |
   ['a voter is down beside an observer', observed(2), 'start-servers', [2], ['#replace-a-host']],
   ['nothing leads', { 1: NO_VOTES, errors: refusedAt(3) }, 'start-servers', [3], [NO_LEADER]],
   ['no server responds', { errors: refusedAt(1, 4) }, 'start-servers', [], ['h1:2181, h4:2181']],
-  ['only a given address is down', { errors: refusedAt(4) }, 'refresh-addresses', [], ['#check-the-ensemble']],
+  ['only a given address is down', { errors: refusedAt(4) }, 'refresh-addresses', [], ['h4:2181', 'refresh']],
   ['no certificate is trusted', { errors: { 1: FOREIGN, 4: FOREIGN } }, 'match-certificates', [], ['#connect-clients']],
   ['one certificate is foreign', { errors: { 2: FOREIGN } }, 'match-certificates', [2], [2, '#renew-the-certificates']],
   ['a certificate has expired', { errors: { 2: 'certificate expired' } }, 'renew-certificates', [2], ['runbook.md']],
