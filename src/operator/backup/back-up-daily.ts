@@ -79,6 +79,8 @@ const update = async (host: BackupHost, task: DailyTask, directory: string): Pro
   const before = dailyBackupsIn(await files.list(directory))
   const today = todaysBackup(before, Date.now())
   const isDone = today !== undefined && (await isOwnBackup(host, task, locate(today), today))
+  if (today !== undefined && !isDone)
+    task.warn(`${locate(today)} is damaged or has another id, so it does not count for this day`)
   const { entry, saved } = isDone ? { entry: today, saved: undefined } : await add(host, task, directory, before)
   // The newest name must be durable before an old one goes, even if a killed run has given it.
   await files.syncDirectory(directory)

@@ -14,13 +14,18 @@ import { BACKUPS, diskAt, hostOf, LOCATION, namesOn, setData, snapshotAt } from 
 const DAY_MS = 86_400_000
 const READY: LockOwner = { kind: 'Ready' }
 
-afterEach(() => void vi.useRealTimers())
+const warn = vi.fn<(text: string) => void>()
+
+afterEach(() => {
+  vi.useRealTimers()
+  warn.mockClear()
+})
 
 /** Runs the timer on this day, keeping three backups. After the given answers, the server is ready. */
 const run = (disk: SimulatedDisk, day: number, host = hostOf(disk), ...answers: LockOwner[]) => {
   vi.setSystemTime(day * DAY_MS)
   const askOwner = () => Promise.resolve(answers.shift() ?? READY)
-  return backUpDaily(host, { location: LOCATION, count: 3, askOwner, warn: () => undefined })
+  return backUpDaily(host, { location: LOCATION, count: 3, askOwner, warn })
 }
 
 /** Returns a disk with backups of the days 1, 2 and 3. */
@@ -117,6 +122,8 @@ it.each([
   disk.put(file, content)
   expect(await run(disk, 4.5)).toMatchObject({ right: { saved: { zxid: zxid(2, 5) } } })
   expect([Buffer.from(disk.read(file)), (await namesOn(disk)).length]).toEqual([content, 2])
+  await run(disk, 4.6)
+  expect(warn.mock.calls.filter(([text]) => text.includes(BACKUPS))).toEqual([[expect.stringContaining(file)]])
 })
 
 it('starts the series of a restored ensemble at once, and refuses to alternate between two ensembles', async () => {
