@@ -58,7 +58,7 @@ export const migrate = (contents: Contents, stored: OldRecorded | undefined): Ou
     trustedByClients: trustIn(contents, FILES.trusted, FILES.authority),
     applications: stored?.applications ?? [],
     adminPassword: textIn(contents, FILES.adminPassword) || stored?.adminPassword,
-    migrated: [...new Set(derived.map((name) => checksumOf(textIn(contents, name) ?? '')))],
+    migrated: [...new Set(derived.flatMap((name) => textIn(contents, name) ?? []).map(checksumOf))],
     isMigrating: true,
   })
 }
