@@ -474,7 +474,9 @@ class Solo {
     bench.note('wait for a purge')
     await bench.loop.sleep(PURGE_INTERVAL_MS)
     await this.settle(life)
-    if (!this.hasGaps && !life.hasErred) checkPurged(bench, before, life.process.disk, settings)
+    // A purge does not count a snapshot under a name that this process could not load.
+    const hasCountedAll = !this.hasGaps && !life.process.events.has('snapshot.unusable')
+    if (hasCountedAll && !life.hasErred) checkPurged(bench, before, life.process.disk, settings)
   }
 
   /** Tries mishaps on copies of the disk. */
