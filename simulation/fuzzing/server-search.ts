@@ -71,7 +71,9 @@ export const makeServerSearch = (
     if (result !== undefined && isLeft(result)) throw result.left
     const { run, tally: own } = await runner.run(failed)
     if (run.violation === undefined)
-      throw new Error(`${showCase(failed)} has failed, but holds in a second run. The simulator is not deterministic`)
+      throw new Error(
+        `the case ${JSON.stringify(failed)} has failed, but holds in a second run. The simulator is not deterministic`,
+      )
     tally = addTallies(tally, own)
     return run
   }
@@ -101,7 +103,3 @@ export const makeServerSearch = (
     },
   }
 }
-
-/** Names a case in an error. */
-export const showCase = ({ level, seed, number }: Case): string =>
-  `schedule ${number + 1} of --level ${level} --seed ${seed}`

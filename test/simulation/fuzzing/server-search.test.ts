@@ -95,5 +95,5 @@ it('fails if a worker dies, unless an earlier case is violated', async () => {
 })
 
 it('fails if a violation does not repeat', async () => {
-  await expect(searchOf({ cases: [{ ms: 1, end: 'flaky' }], jobs: 2 })).rejects.toThrow('--seed 1')
+  await expect(searchOf({ cases: [{ ms: 1, end: 'flaky' }], jobs: 2 })).rejects.toThrow('"number":0')
 })

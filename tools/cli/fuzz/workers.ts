@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import type { CaseRunner } from '../../../simulation/fuzzing/case-runner.js'
 import type { CaseResult, CaseWorker, Workers } from '../../../simulation/fuzzing/server-search.js'
-import { resultOf, showCase } from '../../../simulation/fuzzing/server-search.js'
+import { resultOf } from '../../../simulation/fuzzing/server-search.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 import { machineBytes } from '../../../src/shell/node/memory.js'
 import { FUZZ_WORKER } from '../executable.js'
@@ -48,23 +48,20 @@ export const inThreads = (threads: readonly Worker[]): Workers => ({
 })
 
 const workerIn = (thread: Worker): CaseWorker => {
-  let reply = Promise.withResolvers<CaseResult>()
+  let reply: PromiseWithResolvers<CaseResult> | undefined
   /** The first reason for the thread's end. Node reports an error before the exit. */
   let death: string | undefined
-  let fail = (): void => undefined
   const die = (why: string): void => {
     death ??= why
-    fail()
+    reply?.reject(new WorkerDeath(`a worker has died: ${death}. Repeat the search with --jobs 1`))
   }
-  thread.on('message', (result: CaseResult) => reply.resolve(result))
+  thread.on('message', (result: CaseResult) => reply?.resolve(result))
   thread.on('error', (error) => die(problemOf(error)))
   thread.on('exit', (code) => die(`exit code ${code}`))
   return (next) => {
     reply = Promise.withResolvers()
-    fail = () =>
-      reply.reject(new WorkerDeath(`a worker has died in ${showCase(next)}: ${death}. Repeat it with --jobs 1`))
     if (death === undefined) thread.postMessage(next)
-    else fail()
+    else die(death)
     return reply.promise
   }
 }
