@@ -69,8 +69,9 @@ it.each([
   [60_000, 'IDLE'],
 ])('checks a server that waits %i ms for a session request', async (sessionlessTimeoutMs, clause) => {
   const patch: HostPatch = (host) => ({ ...host, limits: { ...host.limits, sessionlessTimeoutMs } })
-  // Some of the connections of a check send bytes that the server rejects at once.
-  const commands = [{ kind: 'check' }, { kind: 'check' }, { kind: 'advance', ms: 12_000 }] as const
+  // Half of the connections of a check send bytes that the server rejects at once.
+  const checks = Array.from({ length: 8 }, () => ({ kind: 'check' }) as const)
+  const commands = [...checks, { kind: 'advance', ms: 12_000 }] as const
   expect((await runHostSchedule({ ...schedule, commands }, patch)).violation?.clause).toBe(clause)
 })
 
