@@ -1,5 +1,5 @@
 /**
- * Chooses the cases with which `zab fuzz` begins, and writes simulation/fuzzing/corpus.ts. It takes about five minutes.
+ * Chooses the cases with which `zab fuzz` begins, and writes simulation/fuzzing/corpus.ts. It takes about ten minutes.
  *
  *   npx tsx tools/scripts/generate-corpus.ts
  *
@@ -24,7 +24,7 @@ const BUILT_SOURCE = new URL('dist/src/', ROOT).href
 const OUT = 'simulation/fuzzing/corpus.ts'
 
 const SEED = 2
-const CANDIDATES: Readonly<Record<Level, number>> = { world: 800, host: 60 }
+const CANDIDATES: Readonly<Record<Level, number>> = { world: 600, host: 40 }
 
 /** Returns a hash of the schedules that the generators draw for a corpus. */
 export const digestOf = ({ draw }: Runners.CaseRunner, corpus: Corpus): string => {
