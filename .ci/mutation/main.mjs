@@ -22,7 +22,7 @@ const positive = (text) => {
 const FUZZED = ['core', 'server', 'service', 'client', 'storage', 'transport'].map((folder) => `src/${folder}`)
 
 /** About as many schedules as `zab fuzz` runs in its default minute on two cores. */
-const CASES_PER_MINUTE = 420
+const CASES_PER_MINUTE = 177
 
 const fuzzerOption = (flags, description) => new Option(flags, description).implies({ fuzzer: true })
 
