@@ -1,4 +1,5 @@
 /** The operator at a text editor. A real edit of a derived file must stop the next command, whose remedy must work. */
+import { dirname } from 'node:path'
 import { valueIn } from '../../../src/configuration/server-lines.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
 import { EDITS, type Edit } from '../schedule/schedule.js'
@@ -109,7 +110,10 @@ export class Editor {
     if (text !== undefined) this.workstation.machine.disk.put(`${OUT}/${name}`, new TextEncoder().encode(edit(text)))
   }
 
-  private remove(name: string): Promise<void> {
-    return this.workstation.machine.disk.remove(`${OUT}/${name}`)
+  /** Deletes a file durably, as `change` edits one. The operator takes longer than the kernel's next write-back. */
+  private async remove(name: string): Promise<void> {
+    const { disk } = this.workstation.machine
+    await disk.remove(`${OUT}/${name}`)
+    await disk.syncDirectory(dirname(`${OUT}/${name}`))
   }
 }

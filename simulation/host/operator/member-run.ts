@@ -61,6 +61,12 @@ export class MemberRun {
     const { before, change, setting } = this
     const { folders, hasColleague, onMoment, workstation } = setting
     const credentials = [{ scheme: 'digest', auth: `admin:${before.get('clients/admin.password')?.trim()}` }]
+    // A power cut just after the exit may lose what an earlier, killed command has written.
+    let atExit: Directory | undefined
+    const observeMoment = (moment: Moment): void => {
+      if (moment === 'exit') atExit = workstation.directory
+      onMoment(moment)
+    }
     const result = await workstation.run(
       showChange(change),
       pending,
@@ -68,10 +74,10 @@ export class MemberRun {
         setting.procedures.changeMembers(host, { change, out: OUT, credentials }, (progress) =>
           this.observe(progress, reach),
         ),
-      { onMoment, onReconfig: (request, reach) => this.send(request, reach) },
+      { onMoment: observeMoment, onReconfig: (request, reach) => this.send(request, reach) },
     )
     folders.checkSurvival(workstation)
-    if (!hasColleague) this.checkRestraint(result !== undefined && isLeft(result))
+    if (!hasColleague) this.checkRestraint(result !== undefined && isLeft(result), atExit ?? workstation.directory)
     if (result !== undefined && isRight(result)) this.checkSuccess(result.right)
     return result
   }
@@ -115,10 +121,9 @@ export class MemberRun {
   }
 
   /** Checks what the command must leave undone. A colleague's changes would count against it. */
-  private checkRestraint(isRefused: boolean): void {
+  private checkRestraint(isRefused: boolean, after: Directory): void {
     const { before, change, setting } = this
-    const { commits, ensemble, workstation } = setting
-    const after = workstation.directory
+    const { commits, ensemble } = setting
     const isUnchanged = before.size === after.size && [...before].every(([name, text]) => after.get(name) === text)
     if (isRefused && !this.hasProceeded && (this.hasRequested || !isUnchanged))
       reportBreach(ensemble, 'refuses its first step, but has changed the folders or the members')
