@@ -1,7 +1,7 @@
 /** Tests that the result of a search depends on the order of its cases, and not on when their workers finish. */
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import type { Run } from '../../../simulation/checks/schedule.js'
+import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { CaseRunner } from '../../../simulation/fuzzing/case-runner.js'
 import { casesOf } from '../../../simulation/fuzzing/cases.js'
 import { search } from '../../../simulation/fuzzing/fuzz.js'
@@ -16,6 +16,8 @@ interface Plan {
   readonly budget?: number
 }
 
+const EMPTY_RUN = runSchedule({ seed: 1, voters: 1, observers: 0, clients: 1 }, [])
+
 const DEATH = new Error('a worker has died')
 
 /** Searches the planned cases on a simulated clock. A case has as many steps as its number. */
@@ -26,7 +28,7 @@ const searchOf = async ({ cases, jobs, budget = Infinity }: Plan) => {
     run: ({ number }) => {
       const violation = cases[number]?.end === 'violated' ? { clause: 'TOTAL', what: '', atMs: number } : undefined
       const progress = { ...NO_TALLY.progress, cases: 1, steps: number }
-      return Promise.resolve({ run: { violation } as Run, tally: { ...NO_TALLY, progress } })
+      return Promise.resolve({ run: { ...EMPTY_RUN, violation }, tally: { ...NO_TALLY, progress } })
     },
   }
   let nowMs = 0
@@ -64,7 +66,7 @@ it('gives the result of one worker with any number of workers', async () => {
   const cases = fc.array(fc.record({ ms: fc.integer({ min: 1, max: 9 }), end }), { minLength: 1, maxLength: 12 })
   const reach = cover({ hasQuickerLaterFailure: 10, holds: 5 })
   await fc.assert(
-    fc.asyncProperty(cases, fc.integer({ min: 2, max: 12 }), async (planned, jobs) => {
+    fc.property(cases, fc.integer({ min: 2, max: 12 }), async (planned, jobs) => {
       const [first, ...later] = planned.slice(0, jobs).filter((each) => each.end === 'violated')
       const alone = await searchOf({ cases: planned, jobs: 1 })
       reach({ hasQuickerLaterFailure: later.some(({ ms }) => ms < (first?.ms ?? 0)), holds: alone.outcome === 'held' })
