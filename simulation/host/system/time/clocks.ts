@@ -1,5 +1,4 @@
 /** Simulates the functions that read a clock, including those that do so for a missing argument. */
-/// <reference lib="esnext.temporal" />
 import os from 'node:os'
 import { WALL_START_MS } from '../../../world/options.js'
 import type { Handler, Restore } from './replace.js'
