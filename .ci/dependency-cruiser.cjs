@@ -34,13 +34,16 @@ const SERVICES = '^simulation/host/clients/recipes/services\\.ts$'
 const SIMULATED_TIME = '^simulation/host/system/(simulated-time\\.ts$|time/)'
 
 /** The folders of src that have side effects. All others are pure. */
-const EFFECTFUL = '^src/(host|storage|transport|shell|operator|client/(shell|node))/'
+const EFFECTFUL = '^src/(host|storage|transport|shell|operator|launcher|client/(shell|node))/'
 
 /** Of those, only the folders named `node` reach the operating system. */
-const NODE = '^src/(host|storage|transport|shell|operator|client)/node/'
+const NODE = '^src/(host|storage|transport|shell|operator|launcher|client)/node/'
+
+/** The pure layers below the tree. Every higher layer of src may import them. */
+const BASE = '^src/(core|text|collections|addresses|membership)/'
 
 /** The pure layers of the server. */
-const PURE_SERVER = '^src/(core|text|service|server|wire|configuration|admin)/'
+const PURE_SERVER = [BASE, '^src/(service|server|wire|configuration|admin)/']
 
 /** The folders that are pure, except for EFFECTFUL, RUNNERS, TESTING_EDGE and SIMULATED_HOST. */
 const PURE = '^(src|spec|model|simulation|oracle)/'
@@ -83,58 +86,73 @@ module.exports = {
   forbidden: [
     only('core-is-self-contained', '^src/core/', [], 'src/core defines ZAB and may import only itself and fp-ts.'),
     only('text-is-self-contained', '^src/text/', [], 'src/text may import only itself.'),
-    only('service-on-core', '^src/service/', ['^src/core/'], 'src/service may import src/core only.'),
+    only('collections-are-self-contained', '^src/collections/', [], 'src/collections may import only itself.'),
+    only('addresses-on-text', '^src/addresses/', ['^src/text/'], 'src/addresses may import src/text only.'),
+    only(
+      'membership-on-addresses',
+      '^src/membership/',
+      ['^src/(core|text|addresses)/'],
+      'src/membership may import src/core, src/text and src/addresses only.',
+    ),
+    only('service-on-core', '^src/service/', [BASE], 'src/service may import the folders in BASE only.'),
     only(
       'server-on-core-and-service',
       '^src/server/',
-      ['^src/(core|text|service)/'],
-      'src/server may import src/core, src/text and src/service only.',
+      [BASE, '^src/service/'],
+      'src/server may import src/service and the folders in BASE only.',
     ),
     only(
       'wire-on-values',
       '^src/wire/',
-      ['^src/(core|service|server)/'],
-      'src/wire may import src/core, src/service and src/server only.',
+      [BASE, '^src/(service|server)/'],
+      'src/wire may import src/service, src/server and the folders in BASE only.',
     ),
     only(
       'client-on-wire',
       '^src/client/(?!shell/|node/)',
-      ['^src/(core|text|service|wire)/'],
-      'The pure part of src/client may import src/core, src/text, src/service and src/wire only.',
+      [BASE, '^src/(service|wire)/'],
+      'The pure part of src/client may import src/service, src/wire and the folders in BASE only.',
     ),
     only(
       'configuration-on-wire',
       '^src/configuration/',
-      ['^src/(core|service|server|wire)/'],
-      'src/configuration may import src/core, src/service, src/server and src/wire only.',
+      [BASE, '^src/(service|server|wire)/'],
+      'src/configuration may import src/service, src/server, src/wire and the folders in BASE only.',
     ),
     only(
       'admin-on-configuration',
       '^src/admin/',
-      ['^src/(core|text|service|server|wire|configuration)/'],
-      'src/admin may import src/core, src/text, src/service, src/server, src/wire and src/configuration only.',
+      [BASE, '^src/(service|server|wire|configuration)/'],
+      'src/admin may import src/service, src/server, src/wire, src/configuration and the folders in BASE only.',
     ),
-    only('host-on-pure-code', '^src/host/', [PURE_SERVER], 'src/host may import only the pure layers of the server.'),
+    only('host-on-pure-code', '^src/host/', PURE_SERVER, 'src/host may import only the pure layers of the server.'),
     ...['storage', 'transport'].map((library) =>
       only(
         `${library}-on-host`,
         `^src/${library}/`,
-        [PURE_SERVER, '^src/host/'],
+        [...PURE_SERVER, '^src/host/'],
         `src/${library} may import src/host and the pure layers of the server. src/shell connects it to the rest.`,
       ),
     ),
     only(
       'client-without-the-server',
       '^src/client/',
-      [PURE_SERVER, '^src/(host|transport)/'],
+      [...PURE_SERVER, '^src/(host|transport)/'],
       'src/client may not import src/storage or src/shell.',
     ),
     only(
       'operator-without-the-shell',
       '^src/operator/',
-      [PURE_SERVER, '^src/(host|storage|transport|client)/'],
+      [...PURE_SERVER, '^src/(host|storage|transport|client)/'],
       'src/operator may not import src/shell. It meets a server only through its ports and its files.',
     ),
+    {
+      name: 'launcher-is-the-top',
+      severity: 'error',
+      comment: 'src/launcher starts servers as processes. The rest of src may not import it.',
+      from: { path: '^src/(?!launcher/)' },
+      to: { path: '^src/launcher/' },
+    },
     only('src-imports-src', '^src/', ['^src/'], 'src is the deployed code and may not import other top-level folders.'),
     {
       name: 'spec-stands-alone',
@@ -148,8 +166,8 @@ module.exports = {
     only(
       'model-on-pure-code',
       '^model/',
-      ['^src/(core|text|service)/'],
-      'model may import src/core, src/text and src/service only. Code that runs servers belongs in simulation.',
+      [BASE, '^src/service/'],
+      'model may import src/service and the folders in BASE only. Code that runs servers belongs in simulation.',
     ),
     only(
       'proofs-on-pure-code',
@@ -181,8 +199,8 @@ module.exports = {
       severity: 'error',
       comment: 'simulation/world passes values. Test a codec in test/wire, or on whole servers in simulation/host.',
       from: { path: '^simulation/world/' },
-      // Replay tokens are JSON, and the server's limits depend on the size of an encoded transaction.
-      to: { path: '^src/wire/', pathNot: '^src/wire/(json|transaction)\\.ts$' },
+      // The server's limits depend on the size of an encoded transaction.
+      to: { path: '^src/wire/', pathNot: '^src/wire/transaction\\.ts$' },
     },
     {
       name: 'search-is-generic',
@@ -194,8 +212,8 @@ module.exports = {
     only(
       'schedules-without-bytes',
       '^simulation/(schedules|fuzzing|reports)/',
-      ['^(spec|model|proofs|simulation)/', '^src/(core|text|service|server|configuration)/'],
-      'Schedules and reports describe runs, so from src they may import only core, text, service, server and configuration.',
+      ['^(spec|model|proofs|simulation)/', BASE, '^src/(service|server|configuration)/'],
+      'Schedules and reports describe runs, so from src they may import only service, server, configuration and BASE.',
     ),
     {
       name: 'testing-on-simulation',

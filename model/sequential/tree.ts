@@ -2,7 +2,7 @@
 import { ZERO } from '../../src/core/zxid.js'
 import type { Acl } from '../../src/service/acl.js'
 import type { SessionId } from '../../src/service/session.js'
-import { TextMap, TextSet } from '../../src/text/text-map.js'
+import { TextMap, TextSet } from '../../src/collections/text-map.js'
 import type { NodeStat } from './result.js'
 import { showAcl } from './result.js'
 

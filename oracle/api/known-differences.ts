@@ -10,8 +10,8 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { encodingErrorIn } from '../../src/configuration/text-file.js'
-import { showError } from '../../src/service/configuration/error.js'
-import { plainLine } from '../../src/wire/plain-text.js'
+import { showError } from '../../src/text/configuration-error.js'
+import { plainLine } from '../../src/text/plain-text.js'
 import type { Difference } from './result.js'
 import { GENERATED } from './result.js'
 

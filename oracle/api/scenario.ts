@@ -8,7 +8,7 @@ import type { Acl } from '../../src/service/acl.js'
 import { watchedParentOf } from '../../src/service/path.js'
 import { isAnyone, permission } from '../../src/service/acl.js'
 import type { Request } from '../../src/service/request.js'
-import { oneOf, showErrors } from '../../src/wire/json.js'
+import { oneOf, showErrors } from '../../src/text/json.js'
 
 /** The name of a scenario's root node. The runner replaces it with a unique name. */
 export const ROOT_NAME = '$root'

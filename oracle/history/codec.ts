@@ -1,7 +1,7 @@
 /** Encodes and decodes client history lines. A test checks that this matches docs/schemas/history.schema.json. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { isBase64 } from '../../src/service/base64.js'
+import { isBase64 } from '../../src/text/base64.js'
 import { errorCode } from '../../src/service/error.js'
 import type { ErrorName } from '../../src/service/error.js'
 import {
@@ -14,7 +14,7 @@ import {
   taggedUnion,
   textUpTo,
   wholeNumber,
-} from '../../src/wire/json.js'
+} from '../../src/text/json.js'
 import type {
   HistoryMultiOperation,
   HistoryOperation,

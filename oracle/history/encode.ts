@@ -4,8 +4,8 @@ import type { Operation } from '../../model/sequential/service.js'
 import { show } from '../../src/core/zxid.js'
 import type { MultiOperation } from '../../src/service/request.js'
 import { showSessionId } from '../../src/service/session.js'
-import { textIn } from '../../src/service/utf8.js'
-import { toBase64 } from '../../src/service/base64.js'
+import { textIn } from '../../src/text/utf8.js'
+import { toBase64 } from '../../src/text/base64.js'
 import type { HistoryMultiOperation, HistoryOperation, CreateMode, Data, HistoryResult, HistoryStat } from './event.js'
 
 /** Encodes data as text if possible, and otherwise as base64. */

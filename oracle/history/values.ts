@@ -3,7 +3,7 @@ import type { Zxid } from '../../src/core/zxid.js'
 import { MAX_COUNTER, MINIMAL, parse, zxid as makeZxid } from '../../src/core/zxid.js'
 import type { MultiOperation, ReadRequest, WriteRequest } from '../../src/service/request.js'
 import type { NodeStat, PartialResult } from '../../model/sequential/result.js'
-import { fromBase64 } from '../../src/service/base64.js'
+import { fromBase64 } from '../../src/text/base64.js'
 import type { HistoryMultiOperation, HistoryOperation, CreateMode, Data, HistoryResult, HistoryStat } from './event.js'
 import type { SessionNames } from './sessions.js'
 

@@ -12,7 +12,7 @@ import { FIXED_LEADER, messageFaults } from '../../simulation/schedules/node-ste
 import type { Stage } from '../../simulation/schedules/stages.js'
 import { STAGE } from '../../simulation/schedules/stages.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import { plainLines } from '../../src/wire/plain-text.js'
+import { plainLines } from '../../src/text/plain-text.js'
 import { Claims } from './claims.js'
 import { Network } from './network.js'
 import type { Finding } from './properties.js'

@@ -2,7 +2,7 @@
 import type { Remark } from '../../simulation/reports/columns.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import { pluralize } from '../../src/text/quantities.js'
-import { plainLines } from '../../src/wire/plain-text.js'
+import { plainLines } from '../../src/text/plain-text.js'
 import type { Entry, StepEntry } from './ensemble.js'
 import { showList, valuesIn } from './properties.js'
 import type { NodeAction } from './protocol.js'

@@ -6,8 +6,8 @@ import * as t from 'io-ts'
 import type { NodeFeature } from '../../simulation/schedules/node-steps.js'
 import { nodeFeatures } from '../../simulation/schedules/node-steps.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import { arrayOf, oneOf, readJson, taggedUnion, wholeNumber } from '../../src/wire/json.js'
-import { plainLines } from '../../src/wire/plain-text.js'
+import { arrayOf, oneOf, readJson, taggedUnion, wholeNumber } from '../../src/text/json.js'
+import { plainLines } from '../../src/text/plain-text.js'
 
 /** The input of a node. Its line also has the simulated time in `now`. */
 export type NodeEvent =

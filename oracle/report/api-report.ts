@@ -1,7 +1,7 @@
 /** Summarizes an API test, and converts it to the results that the other renderers take. */
 import type { Remark } from '../../simulation/reports/columns.js'
 import { pluralize } from '../../src/text/quantities.js'
-import { plainLine } from '../../src/wire/plain-text.js'
+import { plainLine } from '../../src/text/plain-text.js'
 import type { Assessment } from '../api/assessment.js'
 import type { Difference, NotChecked, Outcome, ScenarioResult } from '../api/result.js'
 import { showScenarios } from '../api/result.js'

@@ -3,7 +3,7 @@
  * Node names, data and file names are untrusted. Each string becomes one line of visible characters with a bounded
  * length, so it cannot control a terminal or fill a disk.
  */
-import { plainLine } from '../../src/wire/plain-text.js'
+import { plainLine } from '../../src/text/plain-text.js'
 import type { Coverage, Evidence, Verdict, Violation } from '../verdict.js'
 import type { CheckResult } from './results.js'
 

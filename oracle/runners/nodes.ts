@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import { signalGroup } from './launcher/launched-server.js'
+import { signalGroup } from '../../src/launcher/node/launched-server.js'
 import type { Nodes } from '../node/protocol.js'
 import { MAX_LINE_LENGTH, quote, STOPPED } from '../node/protocol.js'
 

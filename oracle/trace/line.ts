@@ -7,7 +7,7 @@ import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { arrayOf, optional, readJsonLine, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { arrayOf, optional, readJsonLine, taggedUnion, textUpTo, wholeNumber } from '../../src/text/json.js'
 
 export type TraceLine = TraceHeader | TraceEvent
 

@@ -11,7 +11,7 @@ import type { ServerEvent } from '../../src/server/event.js'
 import * as server from '../../src/server/server.js'
 import type { Server } from '../../src/server/server.js'
 import * as Databases from '../../src/service/database.js'
-import * as SortedMaps from '../../src/service/sorted-map.js'
+import * as SortedMaps from '../../src/collections/sorted-map.js'
 import type { Transaction } from '../../src/service/transaction.js'
 import {
   rewriteConfig,

@@ -6,7 +6,7 @@ import type { ServerStep } from '../../src/server/server.js'
 import type { Contact, Lease } from '../../src/server/sessions/lease.js'
 import { termsFor } from '../../src/server/sessions/terms.js'
 import type { TrackedSession } from '../../src/server/sessions/tracker.js'
-import * as SortedMaps from '../../src/service/sorted-map.js'
+import * as SortedMaps from '../../src/collections/sorted-map.js'
 import type { Program } from '../world/machines/node.js'
 import { rewriteEffects, rewriteEvents, rewriteSteps } from './fault.js'
 

@@ -2,7 +2,7 @@
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Peer } from '../../src/core/state.js'
 import { type Epoch, isAfter } from '../../src/core/zxid.js'
-import { configurationOf } from '../../src/service/configuration/data.js'
+import { configurationOf } from '../../src/service/configuration-node.js'
 import type { PersistentFault, WorldOptions } from '../world/options.js'
 import { isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'

@@ -2,7 +2,7 @@
 import * as t from 'io-ts'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { SessionId } from '../../src/service/session.js'
-import { fromGuard, oneOf, optional, taggedUnion, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { fromGuard, oneOf, optional, taggedUnion, textUpTo, wholeNumber } from '../../src/text/json.js'
 import type { ServerFault } from '../world/command.js'
 import { showCommand } from '../world/command.js'
 import { MAX_NUMBER, serverFaultFields } from '../world/scenario/command-codec.js'

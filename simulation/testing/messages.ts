@@ -1,7 +1,7 @@
 /** Names each request and watch event of a run, so that a fault can wait for one, whatever other requests precede it. */
 import * as t from 'io-ts'
 import type { Request } from '../../src/service/request.js'
-import { optional, record, textUpTo, wholeNumber } from '../../src/wire/json.js'
+import { optional, record, textUpTo, wholeNumber } from '../../src/text/json.js'
 import { MAX_NUMBER } from '../world/scenario/command-codec.js'
 
 /** Names a request or a watch event. The report of a run prints these names. */

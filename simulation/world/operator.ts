@@ -2,7 +2,7 @@
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { renderServerLine } from '../../src/service/configuration/server-line.js'
+import { renderServerLine } from '../../src/membership/server-line.js'
 import type { ReconfigRequest } from '../../src/service/request.js'
 import type { Client } from './clients/client.js'
 import type { ClientAction, Command, Reconfiguration } from './command.js'

@@ -5,7 +5,7 @@
 import * as Sequences from '../core/sequence.js'
 import { toBigInt } from '../core/zxid.js'
 import { dataWatchCounts } from '../service/watch-listings.js'
-import { plainLines, plainValue } from '../wire/plain-text.js'
+import { plainLines, plainValue } from '../text/plain-text.js'
 import { divergenceOf, leaderJson, observersJson, votersJson, zabStateJson } from './ensemble.js'
 import type { Json, JsonObject } from './json.js'
 import { Decimal } from './json.js'

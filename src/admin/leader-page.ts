@@ -1,6 +1,6 @@
 /** Where a browser finds the leader's status page. The server lines do not say, so the leader announces it. */
 import type { Member } from '../core/configuration.js'
-import { isLoopbackHost, isWildcardHost, showAddress } from '../service/configuration/host.js'
+import { isLoopbackHost, isWildcardHost, showAddress } from '../addresses/host-port.js'
 import type { StatusAddress } from '../wire/annotations.js'
 
 export type LeaderPage =

@@ -7,7 +7,7 @@ import { MORE_MEMORY } from '../server/limits.js'
 import type { Acl } from '../service/acl.js'
 import type { Database } from '../service/database.js'
 import { capacityFor } from '../service/footprint.js'
-import * as SortedMaps from '../service/sorted-map.js'
+import * as SortedMaps from '../collections/sorted-map.js'
 import { REAPER } from '../service/stat.js'
 import { pluralize } from '../text/quantities.js'
 

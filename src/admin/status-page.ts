@@ -1,8 +1,8 @@
 /** The status page, which shows this server's state and its view of the ensemble. The HTML is self-contained. */
 import { show } from '../core/zxid.js'
-import { showAddress } from '../service/configuration/host.js'
+import { showAddress } from '../addresses/host-port.js'
 import { showBytes, showCount, showDuration, showRounded } from '../text/quantities.js'
-import { plainLine } from '../wire/plain-text.js'
+import { plainLine } from '../text/plain-text.js'
 import { SAMPLE_COUNT, SAMPLE_INTERVAL_MS } from './recent-rates.js'
 import type { Rates } from './recent-rates.js'
 import type { MemberView } from './ensemble.js'

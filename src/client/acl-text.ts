@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right, traverseArray } from 'fp-ts/lib/Either.js'
 import type { Acl } from '../service/acl.js'
 import { permission } from '../service/acl.js'
-import { plainValue } from '../wire/plain-text.js'
+import { plainValue } from '../text/plain-text.js'
 
 /** The permission letters, in output order. */
 const LETTERS: readonly (readonly [letter: string, permission: number])[] = [

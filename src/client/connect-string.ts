@@ -1,9 +1,9 @@
 /** Parses ZooKeeper connect strings, such as `host:port,host:port/app`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, map, right, traverseArray } from 'fp-ts/lib/Either.js'
-import type { Address } from '../service/configuration/host.js'
-import { isSameHost, parsePort, showAddress } from '../service/configuration/host.js'
-import { isUrl, parseTypedAddress, type TypedAddress } from '../service/configuration/typed-address.js'
+import type { Address } from '../addresses/host-port.js'
+import { isSameHost, parsePort, showAddress } from '../addresses/host-port.js'
+import { isUrl, parseTypedAddress, type TypedAddress } from '../addresses/typed-address.js'
 import { isValid } from '../service/path.js'
 
 export interface ConnectString {

@@ -1,7 +1,7 @@
 /** Finds the SASL login that Java's client would take from a JAAS file. No error quotes a name or a password. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
 import { parseJaas } from './jaas.js'
 import { CLIENT_VARIABLE, JAAS_KEY, type Setting } from './java-options.js'
 

@@ -7,11 +7,11 @@
  * is not a number.
  */
 import * as t from 'io-ts'
-import { parseHost } from '../service/configuration/host.js'
+import { parseHost } from '../addresses/host-port.js'
 import type { Secret } from '../service/secret.js'
 import { secret } from '../service/secret.js'
-import { decodeWholeNumber, parseWholeNumber } from '../service/whole-number.js'
-import { shorten } from '../wire/json.js'
+import { decodeWholeNumber, parseWholeNumber } from '../text/whole-number.js'
+import { shorten } from '../text/json.js'
 
 /** A key and its default, as they would appear in zoo.cfg. */
 interface Line {

@@ -7,9 +7,9 @@
 import type { Configuration } from '../core/configuration.js'
 import type { Zxid } from '../core/zxid.js'
 import { fromBigInt, toBigInt, ZERO } from '../core/zxid.js'
-import { isEnsembleKey } from '../service/configuration/ensemble.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
-import type { Property } from '../service/configuration/properties.js'
+import { isEnsembleKey } from '../membership/ensemble-keys.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
+import type { Property } from '../text/properties.js'
 import { DYNAMIC_FILE_KEY } from './keys.js'
 import { parsePropertiesFile } from './properties-file.js'
 

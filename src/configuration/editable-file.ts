@@ -2,7 +2,7 @@
 import { getBOMEncoding, isomorphicDecode, isomorphicEncode } from '@exodus/bytes/encoding-lite.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
 import { decodeText } from './text-file.js'
 
 export interface EditableFile {

@@ -1,9 +1,9 @@
 /** Warnings about zoo.cfg lines that are valid, but probably not what the operator meant. */
 import type { Configuration, Member } from '../core/configuration.js'
-import type { ConfigurationWarning } from '../service/configuration/error.js'
-import { canonicalHost, isWildcardHost, showAddress } from '../service/configuration/host.js'
-import type { Property } from '../service/configuration/properties.js'
-import { addressesOf, parseId } from '../service/configuration/server-line.js'
+import type { ConfigurationWarning } from '../text/configuration-error.js'
+import { canonicalHost, isWildcardHost, showAddress } from '../addresses/host-port.js'
+import type { Property } from '../text/properties.js'
+import { addressesOf, parseId } from '../membership/server-line.js'
 import type { Setting } from './java-options.js'
 import { plainKey } from './keys.js'
 import { isSupportedKey, isUnknownKey, nearestKey } from './unsupported-keys.js'

@@ -8,8 +8,8 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
-import { MAX_SETTING_LENGTH, type Property, SETTING_TOO_LONG } from '../service/configuration/properties.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
+import { MAX_SETTING_LENGTH, type Property, SETTING_TOO_LONG } from '../text/properties.js'
 import { countLineEnds, encodingErrorIn, excessLinesIn, MAX_LINES } from './text-file.js'
 
 export interface Section {

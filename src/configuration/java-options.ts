@@ -1,8 +1,8 @@
 /** Reads settings from the environment variables that pass options to Apache ZooKeeper's JVM. Performs no I/O. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError, ConfigurationWarning } from '../service/configuration/error.js'
-import type { Property } from '../service/configuration/properties.js'
+import type { ConfigurationError, ConfigurationWarning } from '../text/configuration-error.js'
+import type { Property } from '../text/properties.js'
 import { DYNAMIC_FILE_KEY, PLAINTEXT_KEY, PLAINTEXT_VARIABLE, plainKey } from './keys.js'
 import { isUnknownKey } from './unsupported-keys.js'
 

@@ -5,8 +5,8 @@
  * The exception is for Debian and Ubuntu, which resolve a machine's own name to 127.0.1.1. No peer could connect there.
  */
 import type { Member, ServerId } from '../core/configuration.js'
-import { ANY_HOST, canonicalHost, isLoopbackHost, isSameHost, isWildcardHost } from '../service/configuration/host.js'
-import { allAddressesOf } from '../service/configuration/server-line.js'
+import { ANY_HOST, canonicalHost, isLoopbackHost, isSameHost, isWildcardHost } from '../addresses/host-port.js'
+import { allAddressesOf } from '../membership/server-line.js'
 import type { Settings } from './settings.js'
 
 type ListenSettings = Pick<Settings, 'ensemble' | 'quorumListenOnAllIPs'> & { readonly self: ServerId }

@@ -5,7 +5,7 @@
 import { type Configuration, isReplicated, type Member, type ServerId } from '../core/configuration.js'
 import { isQuorum, type QuorumSystem, votersOf } from '../core/quorum.js'
 import * as Zxids from '../core/zxid.js'
-import { hasWildcardHost } from '../service/configuration/server-line.js'
+import { hasWildcardHost } from '../membership/server-line.js'
 import type { StartConfiguration } from './start-configuration.js'
 
 /** The settings that say who a server is, and who its peers are. */

@@ -3,7 +3,7 @@
  * data and destroy acknowledged writes. Only the operator knows whether a firewall prevents that, because NAT and
  * containers hide the source of a connection.
  */
-import { isLoopbackHost, isWildcardHost } from '../service/configuration/host.js'
+import { isLoopbackHost, isWildcardHost } from '../addresses/host-port.js'
 import { PLAINTEXT_KEY, PLAINTEXT_VARIABLE } from './keys.js'
 import type { Settings } from './settings.js'
 

@@ -4,9 +4,9 @@
  * This image reads none of their variables and volumes. Most are harmless, so the table lists only those whose loss
  * would split the ensemble, lose the data or weaken the security. A row does not apply if the server has the equivalent.
  */
-import { isEnsembleKey } from '../service/configuration/ensemble.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
-import { isWildcardHost } from '../service/configuration/host.js'
+import { isEnsembleKey } from '../membership/ensemble-keys.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
+import { isWildcardHost } from '../addresses/host-port.js'
 import { myIdOf, settingsInEffect } from './image-variables.js'
 import { javaOptionsOf, type Variables } from './java-options.js'
 import { DYNAMIC_FILE_KEY, plainKey } from './keys.js'

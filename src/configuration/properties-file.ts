@@ -1,8 +1,8 @@
 /** Parses the properties files that users write: zoo.cfg, the dynamic file, client files and that of `reconfig -file`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
-import { parseProperties, type WrittenProperty } from '../service/configuration/properties.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
+import { parseProperties, type WrittenProperty } from '../text/properties.js'
 import { encodingErrorIn, excessLinesIn } from './text-file.js'
 import { isSupportedKey } from './unsupported-keys.js'
 

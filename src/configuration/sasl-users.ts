@@ -4,8 +4,8 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
-import { MAX_SETTING_LENGTH, SETTING_TOO_LONG } from '../service/configuration/properties.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
+import { MAX_SETTING_LENGTH, SETTING_TOO_LONG } from '../text/properties.js'
 import { secretOf } from '../service/sasl/digest-md5.js'
 import type { Users } from '../service/sasl/server.js'
 import type { Secret } from '../service/secret.js'

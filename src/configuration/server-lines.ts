@@ -4,9 +4,9 @@ import { rights } from 'fp-ts/lib/ReadonlyArray.js'
 import type { Configuration, Member, ServerId } from '../core/configuration.js'
 import { areSame } from '../core/quorum.js'
 import { ZERO } from '../core/zxid.js'
-import { ensembleProperties, isEnsembleKey, parseEnsemble } from '../service/configuration/ensemble.js'
-import { logicalLinesOf, parseProperties, type Property, renderProperty } from '../service/configuration/properties.js'
-import { hasWildcardHost, parseId, parseMemberLine, renderServerLine } from '../service/configuration/server-line.js'
+import { ensembleProperties, isEnsembleKey, parseEnsemble } from '../membership/ensemble-keys.js'
+import { logicalLinesOf, parseProperties, type Property, renderProperty } from '../text/properties.js'
+import { hasWildcardHost, parseId, parseMemberLine, renderServerLine } from '../membership/server-line.js'
 
 /** Begins the comment that replaces a deleted server line, so that no request gives its id to another host (RECFG-1). */
 const REMOVED = '# removed: '

@@ -2,7 +2,7 @@
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
 
 /**
  * Decodes a file as a browser does: as UTF-8, unless a byte-order mark says UTF-16. The text lacks the mark.

@@ -6,9 +6,9 @@
  * Kubernetes operators.
  */
 import leven from 'leven'
-import { isEnsembleKey } from '../service/configuration/ensemble.js'
-import type { Property } from '../service/configuration/properties.js'
-import { parseWholeNumber } from '../service/whole-number.js'
+import { isEnsembleKey } from '../membership/ensemble-keys.js'
+import type { Property } from '../text/properties.js'
+import { parseWholeNumber } from '../text/whole-number.js'
 import { plainKey, ROWS } from './keys.js'
 
 /** Reasons and the keys that they apply to. A trailing `*` matches any suffix, but exact names take precedence. */

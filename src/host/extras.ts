@@ -8,7 +8,7 @@ import type { StartConfiguration } from '../configuration/start-configuration.js
 import type { KeyFiles, TlsSettings } from '../configuration/tls-settings.js'
 import type { AuditEntry } from '../server/effect.js'
 import type { Server, ServerConfig } from '../server/server.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
 import type { databaseFold } from '../service/snapshot.js'
 import type { Transports } from './transport.js'
 import type { Log } from './runtime/log.js'

@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, map, right } from 'fp-ts/lib/Either.js'
 import { MAX_FILE_BYTES } from '../configuration/limits.js'
 import { decodeText } from '../configuration/text-file.js'
-import { type ConfigurationError, showError } from '../service/configuration/error.js'
+import { type ConfigurationError, showError } from '../text/configuration-error.js'
 import type { Files } from './host.js'
 import { codeOf } from './runtime/problem.js'
 

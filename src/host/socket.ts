@@ -1,6 +1,6 @@
 /** The part of a TCP or TLS socket that the ports and the client use. Node's sockets satisfy it without a wrapper. */
 import type { Duplex } from 'node:stream'
-import type { Address } from '../service/configuration/host.js'
+import type { Address } from '../addresses/host-port.js'
 
 /** An outgoing socket emits `connect` once its TCP connection is established. Every socket finally emits `close`. */
 export interface Socket extends Duplex {

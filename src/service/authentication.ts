@@ -1,6 +1,6 @@
 /** Authenticates clients and reports their identities. */
 import { addressId, SUPER } from './acl.js'
-import { toBase64 } from './base64.js'
+import { toBase64 } from '../text/base64.js'
 import { isEqual } from './secret.js'
 import type { Id } from './acl.js'
 import type { ClientInfo } from './response.js'

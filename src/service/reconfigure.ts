@@ -7,21 +7,21 @@ import * as Zxids from '../core/zxid.js'
 import { votersOf } from '../core/quorum.js'
 import { permission } from './acl.js'
 import { isAllowed } from './access/authorization.js'
-import { decodeConfiguration, encodeConfiguration } from './configuration/data.js'
-import { canonicalHost } from './configuration/host.js'
+import { decodeConfiguration, encodeConfiguration } from './configuration-node.js'
+import { canonicalHost } from '../addresses/host-port.js'
 import {
   allAddressesOf,
   hasSameAddresses,
   hasWildcardHost,
   parseId,
   parseMemberLine,
-} from './configuration/server-line.js'
+} from '../membership/server-line.js'
 import {
   MAX_MEMBERS,
   MAX_PROPOSED_TEXT_BYTES,
   parseConfigurationText,
   renderConfigurationText,
-} from './configuration/text.js'
+} from '../membership/configuration-text.js'
 import { errorCode } from './error.js'
 import { CONFIGURATION_PATH } from './path.js'
 import { sessionError } from './session.js'

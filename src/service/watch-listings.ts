@@ -1,6 +1,6 @@
 /** Lists data watches for admin commands. As in ZooKeeper, this includes persistent watches but not child watches. */
-import * as SortedMaps from './sorted-map.js'
-import type { SortedMap } from './sorted-map.js'
+import * as SortedMaps from '../collections/sorted-map.js'
+import type { SortedMap } from '../collections/sorted-map.js'
 import type { WatcherId, WatchTable } from './watch.js'
 import { connectionsOf } from './watch.js'
 

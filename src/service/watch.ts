@@ -7,10 +7,10 @@
  */
 import * as Sequences from '../core/sequence.js'
 import type { Sequence } from '../core/sequence.js'
-import * as SortedMaps from './sorted-map.js'
+import * as SortedMaps from '../collections/sorted-map.js'
 import { detachString, watchedParentOf } from './path.js'
 import type { NodeChange } from './apply.js'
-import type { SortedMap } from './sorted-map.js'
+import type { SortedMap } from '../collections/sorted-map.js'
 import type { WatchEventType } from './response.js'
 import { idsOf, lengthOf, removalsOf, watchersOf, withRemoval, withWatcher } from './watchers.js'
 import type { WatcherId, Watchers } from './watchers.js'

@@ -7,7 +7,7 @@ import type { Configuration } from '../core/configuration.js'
 import type { Host } from '../host/host.js'
 import { type Log, silentLog } from '../host/runtime/log.js'
 import { waitAtMost } from '../host/runtime/wait.js'
-import { ANY_HOST, isLoopbackHost } from '../service/configuration/host.js'
+import { ANY_HOST, isLoopbackHost } from '../addresses/host-port.js'
 import type { Listener } from '../transport/listener.js'
 import type { NameCache } from '../transport/name-cache.js'
 

@@ -1,7 +1,7 @@
 /** Warns about differences between the addresses in zoo.cfg and the replicated ones. */
 import type { StartConfiguration } from '../configuration/start-configuration.js'
 import type { Configuration } from '../core/configuration.js'
-import { hasSameAddresses, hasWildcardHost, renderServerLine } from '../service/configuration/server-line.js'
+import { hasSameAddresses, hasWildcardHost, renderServerLine } from '../membership/server-line.js'
 import type { Log } from '../host/runtime/log.js'
 
 /** Warns if some members have a client address and others have none. */

@@ -12,8 +12,8 @@ import path from 'node:path'
 import { decodeText } from '../configuration/text-file.js'
 import type { Parsed } from '../configuration/zoo-cfg.js'
 import type { FileSystem } from '../host/file-system.js'
-import type { ConfigurationError } from '../service/configuration/error.js'
-import { renderProperty } from '../service/configuration/properties.js'
+import type { ConfigurationError } from '../text/configuration-error.js'
+import { renderProperty } from '../text/properties.js'
 import { VERSION_DIRECTORY } from '../storage/names.js'
 
 /** Returns an error for each directory that has no data, while another reading of its name has. */

@@ -1,9 +1,9 @@
 /** The addresses of members, from zoo.cfg, from the ensemble's configuration (RECFG-9) or from an election handshake. */
 import type { Configuration, ServerId } from '../core/configuration.js'
-import { type Address, isWildcardHost, parseHostAndPort } from '../service/configuration/host.js'
-import { addressesOf } from '../service/configuration/server-line.js'
+import { type Address, isWildcardHost, parseHostAndPort } from '../addresses/host-port.js'
+import { addressesOf } from '../membership/server-line.js'
 
-export { showAddress, type Address } from '../service/configuration/host.js'
+export { showAddress, type Address } from '../addresses/host-port.js'
 
 /** Returns whether the host is a wildcard such as `0.0.0.0` or `::`. */
 export const isWildcard = (address: Address): boolean => isWildcardHost(address.host)

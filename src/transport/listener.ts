@@ -5,7 +5,7 @@ import type { Limits } from '../configuration/limits.js'
 import type { Bound, Network } from '../host/host.js'
 import type { Log } from '../host/runtime/log.js'
 import { codeOf, problemOf } from '../host/runtime/problem.js'
-import { isWildcardHost } from '../service/configuration/host.js'
+import { isWildcardHost } from '../addresses/host-port.js'
 import { type Address, isWildcard, showAddress } from './address.js'
 import type { Socket } from '../host/socket.js'
 

@@ -13,8 +13,8 @@ import type { ServerId } from '../core/configuration.js'
 import type { Zxid } from '../core/zxid.js'
 import * as Zxids from '../core/zxid.js'
 import type { EpochTerms, Terms } from '../server/packet.js'
-import { type Address, parseHostAndPort, showAddress } from '../service/configuration/host.js'
-import { MAX_MEMBERS } from '../service/configuration/text.js'
+import { type Address, parseHostAndPort, showAddress } from '../addresses/host-port.js'
+import { MAX_MEMBERS } from '../membership/configuration-text.js'
 import { type Secret, secret } from '../service/secret.js'
 
 /** The address on which a server's status page listens. The host may be a wildcard. */

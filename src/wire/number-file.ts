@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../core/configuration.js'
 import type { Epoch } from '../core/zxid.js'
-import { parseNatural } from '../service/whole-number.js'
+import { parseNatural } from '../text/whole-number.js'
 import type { WireError } from './error.js'
 import { wireError } from './error.js'
 

@@ -2,7 +2,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import type { Entry } from '../core/message.js'
 import type { Zxid } from '../core/zxid.js'
-import { makeSlab } from '../service/slab.js'
+import { makeSlab } from '../collections/slab.js'
 import type { SimpleRecord, Transaction, TransactionRecord } from '../service/transaction.js'
 import type { WireError } from './error.js'
 import type { ListBudget, Variants } from './jute.js'

@@ -28,8 +28,8 @@ const CLEAN: Readonly<Record<string, string>> = {
   'spec/voters.ts': "import type { Q } from '../src/core/quorum.js'\nexport const v: Q = 1\n",
   'model/service.ts': "import { b } from '../src/service/tree.js'\nexport const i = b\n",
   'model/consistency/order.ts': 'export const j = 1\n',
-  'src/wire/json.ts': "export { d } from './jute.js'\n",
-  'simulation/world/net.ts': "import { d } from '../../src/wire/json.js'\nexport const k = d\n",
+  'src/wire/transaction.ts': "export { d } from './jute.js'\n",
+  'simulation/world/net.ts': "import { d } from '../../src/wire/transaction.js'\nexport const k = d\n",
   // A folder and its subfolders may import each other.
   'simulation/world/world.ts': "import './net/a.js'\nexport {}\n",
   'simulation/world/net/a.ts': "import '../clock.js'\nexport {}\n",
@@ -84,6 +84,10 @@ describe('import rules', () => {
     for (const [file, text] of Object.entries(CLEAN)) write(file, text)
     const injected: readonly (readonly [rule: string, file: string, text: string])[] = [
       ['core-is-self-contained', 'src/core/p1.ts', "import '../service/tree.js'"],
+      ['text-is-self-contained', 'src/text/p51.ts', "import '../core/zxid.js'"],
+      ['collections-are-self-contained', 'src/collections/p52.ts', "import '../core/zxid.js'"],
+      ['addresses-on-text', 'src/addresses/p53.ts', "import '../core/zxid.js'"],
+      ['membership-on-addresses', 'src/membership/p54.ts', "import '../service/tree.js'"],
       ['service-on-core', 'src/service/p2.ts', "import '../server/server.js'"],
       ['server-on-core-and-service', 'src/server/p3.ts', "import '../wire/jute.js'"],
       ['wire-on-values', 'src/wire/p4.ts', "import '../shell/run.js'"],
@@ -118,6 +122,8 @@ describe('import rules', () => {
       ['shell-is-the-edge', 'src/server/p12.ts', "import '../shell/run.js'"],
       ['shell-is-the-edge', 'src/client/p41.ts', "import '../transport/port.js'"],
       ['operator-without-the-shell', 'src/operator/p50.ts', "import '../shell/run.js'"],
+      ['launcher-is-the-top', 'src/shell/p55.ts', "import '../launcher/plan.js'"],
+      ['shell-without-the-system', 'src/launcher/plan.ts', "import 'node:fs'"],
       ['host-on-pure-code', 'src/host/host.ts', "import '../storage/log.js'"],
       ['storage-on-host', 'src/storage/log.ts', "import '../transport/port.js'"],
       ['transport-on-host', 'src/transport/port.ts', "import '../shell/run.js'"],

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { MAX_INT } from '../../src/configuration/codecs.js'
 import { readKeys, ROWS } from '../../src/configuration/keys.js'
 import { parse, readValue } from '../../src/configuration/zoo-cfg.js'
-import { decodeWholeNumber, parseWholeNumber } from '../../src/service/whole-number.js'
+import { decodeWholeNumber, parseWholeNumber } from '../../src/text/whole-number.js'
 import { messageWith } from '../support/messages.js'
 
 const RANGES = ROWS.flatMap(({ name, range }) => (range === undefined ? [] : [[name, range] as const]))

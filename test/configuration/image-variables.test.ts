@@ -4,7 +4,7 @@
  */
 import { getOrElseW } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { showError } from '../../src/service/configuration/error.js'
+import { showError } from '../../src/text/configuration-error.js'
 import type { Variables } from '../../src/configuration/java-options.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { myIdOf, imageDirectoriesOf, lostProtectionsOf, zooCfgOf } from '../../src/configuration/image-variables.js'

@@ -1,6 +1,6 @@
 /** Compares configuration errors and warnings by kind, position, key and values. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError, ConfigurationWarning } from '../../src/service/configuration/error.js'
+import type { ConfigurationError, ConfigurationWarning } from '../../src/text/configuration-error.js'
 import { messageWith, type Value } from '../support/messages.js'
 
 /** Kind, file, line and key, as in `Invalid zoo.cfg:2 tickTime`. */

@@ -1,15 +1,15 @@
 /** Tests that the effective configuration parses back to the same settings. */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ensembleProperties } from '../../src/service/configuration/ensemble.js'
-import type { Entry } from '../../src/service/configuration/properties.js'
-import { renderProperties } from '../../src/service/configuration/properties.js'
+import { ensembleProperties } from '../../src/membership/ensemble-keys.js'
+import type { Entry } from '../../src/text/properties.js'
+import { renderProperties } from '../../src/text/properties.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'
 import { cipherSuites } from '../../src/configuration/cipher-suites.js'
 import { nodeHost } from '../../src/shell/node/host.js'
-import { ensemble } from '../service/configuration/arbitraries.js'
+import { ensemble } from '../membership/arbitraries.js'
 import { value } from '../support/decoded.js'
 
 const settingsOf = (text: string) => value(parse(text, 'zoo.cfg')).settings

@@ -1,7 +1,7 @@
 /** Tests zoo.cfg syntax and defaults, and that errors include the location, the reason and a suggested fix. */
 import { describe, expect, it } from 'vitest'
 import { resolveSettings, warningsOf } from '../../src/configuration/start-configuration.js'
-import { showError, showWarning } from '../../src/service/configuration/error.js'
+import { showError, showWarning } from '../../src/text/configuration-error.js'
 import { defaultSettings } from '../../src/configuration/settings.js'
 import type { Settings } from '../../src/configuration/settings.js'
 import { parse } from '../../src/configuration/zoo-cfg.js'

@@ -4,7 +4,7 @@
  * the machine.
  */
 import { expect, it } from 'vitest'
-import type { Exit } from '../../oracle/runners/launcher/launched-server.js'
+import type { Exit } from '../../src/launcher/node/launched-server.js'
 import { writeUntil } from '../../tools/bench/probe.js'
 import { connect } from '../support/client.js'
 import { makeEnsemble } from '../support/ensemble.js'

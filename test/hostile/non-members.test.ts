@@ -1,6 +1,6 @@
 /** Checks that a server outside the configuration cannot act on the sessions of other servers (EDGE-3). */
 import { describe, expect, it } from 'vitest'
-import * as SortedMaps from '../../src/service/sorted-map.js'
+import * as SortedMaps from '../../src/collections/sorted-map.js'
 import { lastZxid } from '../../src/core/history.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Id } from '../../src/service/acl.js'

@@ -2,7 +2,7 @@
 import { isRight, right } from 'fp-ts/lib/Either.js'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { MAX_PROPOSED_TEXT_BYTES } from '../../src/service/configuration/text.js'
+import { MAX_PROPOSED_TEXT_BYTES } from '../../src/membership/configuration-text.js'
 import { ephemeralsOf } from '../../src/service/database.js'
 import { errorCode } from '../../src/service/error.js'
 import { sessionsOf } from '../../src/service/database.js'

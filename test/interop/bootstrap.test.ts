@@ -1,6 +1,6 @@
 /** Tests the first start of a mixed ensemble. Apache ZooKeeper servers do not wait for all voters. */
 import { expect, it } from 'vitest'
-import { markAsNew } from '../../oracle/runners/launcher/directory.js'
+import { markAsNew } from '../../src/launcher/node/directory.js'
 import { makeEnsemble } from '../support/ensemble.js'
 
 it('bootstraps a mixed ensemble without an `initialize` file', async () => {

@@ -1,7 +1,7 @@
 /** Grows an ensemble as in docs/hand-written.md. No server has an `initialize` file. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { zooCfgFile } from '../../oracle/runners/launcher/directory.js'
+import { zooCfgFile } from '../../src/launcher/node/directory.js'
 import { connect } from '../support/client.js'
 import type { Options } from '../support/ensemble.js'
 import { makeEnsemble, memberLine } from '../support/ensemble.js'

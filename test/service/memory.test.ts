@@ -14,7 +14,7 @@ import type { SimpleRecord, TransactionRecord } from '../../src/service/transact
 import { heapBytesOf } from '../../src/service/footprint.js'
 import { detachString } from '../../src/service/path.js'
 import { MAX_PACKED_BYTES } from '../../src/service/packed.js'
-import * as SortedMaps from '../../src/service/sorted-map.js'
+import * as SortedMaps from '../../src/collections/sorted-map.js'
 import * as Watches from '../../src/service/watch.js'
 import { decodeTransaction, encodeTransaction } from '../../src/wire/transaction.js'
 import { usedBytes, usedHeapBytes } from '../support/used-bytes.js'

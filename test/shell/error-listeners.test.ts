@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const SOURCE_PATHS = [
   ...['host', 'storage', 'transport', 'shell', 'client/shell', 'client/node'].map((folder) => `src/${folder}`),
   'src/operator',
-  'oracle/runners/launcher',
+  'src/launcher',
   'tools/local',
   'tools/cli/start',
   'tools/cli/commands/start.ts',
@@ -41,7 +41,8 @@ const TABLE: Readonly<Record<string, Entry>> = {
   'src/transport/connection.ts': { makers: 2, listens: [/socket\.on\('error'/, /= new Connection\(socket/] },
   // `execFile` adds its own listener and passes the error to its callback.
   'src/shell/node/service-manager.ts': { makers: 1, listens: [/execFile\([^)]*\}, \(error\) =>/] },
-  // `for await` rejects on an error of its stream.
+  // `for await` and `yield*` reject on an error of their stream.
+  'src/host/node/lines.ts': { makers: 1, listens: [/yield\* [^\n]*createReadStream\(/] },
   'src/host/node/small-file.ts': { makers: 1, listens: [/for await \(const chunk of createReadStream\(/] },
   // `text` rejects on an error of its stream.
   'src/shell/node/health-socket.ts': {
@@ -81,11 +82,11 @@ const TABLE: Readonly<Record<string, Entry>> = {
     ],
   },
   'src/storage/node/compressors.ts': { makers: 1, listens: [/pipeline\(.*, \(\) => undefined\)/] },
-  'oracle/runners/launcher/launched-server.ts': {
+  'src/launcher/node/launched-server.ts': {
     makers: 3,
     listens: [/child\.on\('error'/, /child\.stdin\?\.on\('error'/, /log\.on\('error'/],
   },
-  'oracle/runners/launcher/ports.ts': { makers: 2, listens: [/server\.once\('error'/, /socket\.on\('error'/] },
+  'src/launcher/node/ports.ts': { makers: 2, listens: [/server\.once\('error'/, /socket\.on\('error'/] },
   'src/operator/restore/old-servers.ts': { makers: 1, listens: [/\.on\('error'/] },
   // The HTTP request receives the errors of its socket.
   'src/operator/node/admin-snapshot.ts': { makers: 1, listens: [/outgoing\.on\('response', resolve\)\.on\('error'/] },

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer, Server, Socket } from 'node:net'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { acquireLock } from '../../src/storage/node/lock.js'
-import { isPortFree } from '../../oracle/runners/launcher/ports.js'
+import { isPortFree } from '../../src/launcher/node/ports.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { freePort } from '../support/ports.js'
 

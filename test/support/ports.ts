@@ -1,5 +1,5 @@
 /** Reserves ports for test servers, so that concurrent tests never get the same port. */
-import { reservePorts } from '../../oracle/runners/launcher/ports.js'
+import { reservePorts } from '../../src/launcher/node/ports.js'
 
 let reserved: readonly number[] = []
 

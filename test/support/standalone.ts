@@ -1,6 +1,6 @@
 /** Starts a standalone server process. This implementation and Apache ZooKeeper get the same configuration. */
-import { prepareDirectory } from '../../oracle/runners/launcher/directory.js'
-import { planServer } from '../../oracle/runners/launcher/plan.js'
+import { prepareDirectory } from '../../src/launcher/node/directory.js'
+import { planServer } from '../../src/launcher/plan.js'
 import { ensembleOf } from '../../src/operator/folders/server-specs.js'
 import { freePort } from './ports.js'
 import type { Kind } from './server-process.js'

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
-import { configurationFrom } from '../../src/service/configuration/text.js'
+import { configurationFrom } from '../../src/membership/configuration-text.js'
 import { secret } from '../../src/service/secret.js'
 import { annotate, type Annotations, annotationsOf } from '../../src/wire/annotations.js'
 

@@ -14,7 +14,7 @@ import {
   testerOf,
   versionOf,
 } from '../../src/wire/election.js'
-import { configurationFrom } from '../../src/service/configuration/text.js'
+import { configurationFrom } from '../../src/membership/configuration-text.js'
 import { notification } from './arbitraries.js'
 import { fromHex, toHex, unframed, value } from './support.js'
 

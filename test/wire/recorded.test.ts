@@ -17,7 +17,7 @@ import {
 import { decodeHandshake, decodeNotification, encodeHandshake, encodeNotification } from '../../src/wire/election.js'
 import { FrameSplitter } from '../../src/wire/frame.js'
 import { decodeLogHeader, encodeLogHeader, encodeLogRecord, scanRecord } from '../../src/wire/log.js'
-import { oneOf } from '../../src/wire/json.js'
+import { oneOf } from '../../src/text/json.js'
 import { encodePacket, encodeSnapshotStream, QuorumDecoder } from '../../src/wire/quorum.js'
 import type { DecodedPacket } from '../../src/wire/quorum.js'
 import { encodeSnapshotFile, isCompleteSnapshotFile, SnapshotFileDecoder } from '../../src/wire/snapshot-file.js'

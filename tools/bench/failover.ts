@@ -1,5 +1,5 @@
 /** Measures how long writes are unavailable after the leader fails. */
-import type { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js'
+import type { LaunchedServer } from '../../src/launcher/node/launched-server.js'
 import type { Ensemble } from './ensemble.js'
 import { awaitLeader } from './ensemble.js'
 import type { BenchOptions } from './options.js'

@@ -1,5 +1,5 @@
 /** Measures how long an ensemble takes to accept writes. */
-import { exitError } from '../../oracle/runners/launcher/readiness.js'
+import { exitError } from '../../src/launcher/node/readiness.js'
 import type { Ensemble } from './ensemble.js'
 import { addressesOf } from './ensemble.js'
 import { writeUntil } from './probe.js'

@@ -4,7 +4,7 @@
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Type } from 'io-ts'
-import { readJson } from '../../src/wire/json.js'
+import { readJson } from '../../src/text/json.js'
 
 /** Decodes one JSON line. Throws an error with the path of the invalid field. */
 export const readLine = <A>(codec: Type<A>, line: string): A => {

@@ -23,7 +23,7 @@ import { describeMachine } from './machine.js'
 import { render } from './render.js'
 import { runBench } from './run.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
-import { checkout } from '../../oracle/runners/project.js'
+import { checkout } from '../../src/host/node/project.js'
 
 interface Flags {
   readonly only?: readonly Phase[]

@@ -17,7 +17,7 @@ import { measureSteady } from './steady.js'
 import { type LoadResult, measureUnderLoad } from './under-load.js'
 import { largestMiB } from './usage.js'
 import { measureWatchFailover } from './watch-failover.js'
-import type { ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
+import type { ZooCfgValues } from '../../src/launcher/plan.js'
 
 const WRITABLE_LIMIT_MS = 60_000
 

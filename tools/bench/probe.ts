@@ -1,7 +1,7 @@
 /** Probes whether an ensemble accepts writes. One client per server writes sequentially and reconnects after errors. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Zxid } from '../../src/core/zxid.js'
-import type { Address } from '../../src/service/configuration/host.js'
+import type { Address } from '../../src/addresses/host-port.js'
 import type { Session } from './load/session.js'
 import { openSession } from './load/session.js'
 

@@ -9,9 +9,9 @@ import type { BenchOptions } from './options.js'
 import { cpuUsOf, largestMiB } from './usage.js'
 import { showCount } from '../../src/text/quantities.js'
 import { GENERATED_TIMING } from '../../src/configuration/generated.js'
-import type { LaunchedServer } from '../../oracle/runners/launcher/launched-server.js'
-import type { ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
-import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
+import type { LaunchedServer } from '../../src/launcher/node/launched-server.js'
+import type { ZooCfgValues } from '../../src/launcher/plan.js'
+import { queryStatus } from '../../src/launcher/node/readiness.js'
 
 /** Timeout for building or recovering the tree: ten minutes, plus one millisecond per node. */
 const timeoutMs = ({ nodes }: BenchOptions): number => 600_000 + nodes

@@ -9,7 +9,7 @@ import { type Load, startLoad } from './load-process.js'
 import type { BenchOptions } from './options.js'
 import { idleSessionsOf, watchersOf } from './options.js'
 import { cpuUsOf } from './usage.js'
-import { queryStatus } from '../../oracle/runners/launcher/readiness.js'
+import { queryStatus } from '../../src/launcher/node/readiness.js'
 
 /** The operation limit, relative to that of writes. Reads and syncs are faster, and large writes fill the disk. */
 const RELATIVE_LIMITS: Readonly<Record<LoadOperation, number>> = {

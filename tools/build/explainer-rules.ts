@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { checkout, readProjectFile } from '../../oracle/runners/project.js'
+import { checkout, readProjectFile } from '../../src/host/node/project.js'
 import { parseInvariants } from '../../spec/clauses/invariants.js'
 import type { Clause } from '../../spec/clauses/parse.js'
 import { parseClauses, topics } from '../../spec/clauses/parse.js'

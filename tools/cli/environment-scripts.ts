@@ -5,7 +5,7 @@ import path from 'node:path'
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import { CLIENT_VARIABLE, JAVA_VARIABLES, type Variables } from '../../src/configuration/java-options.js'
 import { limits } from '../../src/configuration/limits.js'
-import type { ConfigurationError } from '../../src/service/configuration/error.js'
+import type { ConfigurationError } from '../../src/text/configuration-error.js'
 import type { User } from './image-user.js'
 
 /** Returns the scripts of a configuration directory, in the order in which zkServer.sh runs them. */

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { ConfigurationError } from '../../src/service/configuration/error.js'
+import type { ConfigurationError } from '../../src/text/configuration-error.js'
 import { parsePropertiesFile } from '../../src/configuration/properties-file.js'
 import type { Variables } from '../../src/configuration/java-options.js'
 import {

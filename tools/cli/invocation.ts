@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import path from 'node:path'
 import { shellQuote } from '../../src/configuration/shell-quote.js'
-import { checkout, isCheckout } from '../../oracle/runners/project.js'
+import { checkout, isCheckout } from '../../src/host/node/project.js'
 import { MAIN } from './executable.js'
 
 /** Returns the command line that runs this installation of `zab` with the given arguments or lists of them. */

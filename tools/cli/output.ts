@@ -1,5 +1,5 @@
 /** Prints the results and errors of commands. The streams escape control characters (terminal.ts). */
-import { elide } from '../../src/service/configuration/error.js'
+import { elide } from '../../src/text/configuration-error.js'
 import { EXIT } from './exit-code.js'
 import { type Color, draw, type Output, type Stroke } from './terminal.js'
 

@@ -1,5 +1,5 @@
 /** Progress output. On a terminal, one line is redrawn in place. In a log, a new line is printed periodically. */
-import { plainValue } from '../../src/wire/plain-text.js'
+import { plainValue } from '../../src/text/plain-text.js'
 import { draw, type Output, type Stroke } from './terminal.js'
 
 export interface ProgressLine {

@@ -1,7 +1,7 @@
 /** Implements `zab server`. */
 import { stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { type ConfigurationError, errorLines, warningLines } from '../../src/service/configuration/error.js'
+import { type ConfigurationError, errorLines, warningLines } from '../../src/text/configuration-error.js'
 import { readStartConfiguration } from '../../src/shell/read-configuration.js'
 import { SETTING_VARIABLES } from '../../src/configuration/java-options.js'
 import { exitCode } from '../../src/configuration/limits.js'

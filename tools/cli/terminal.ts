@@ -6,7 +6,7 @@
  */
 import { Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
-import { plainLines } from '../../src/wire/plain-text.js'
+import { plainLines } from '../../src/text/plain-text.js'
 
 type Done = (error?: Error | null) => void
 

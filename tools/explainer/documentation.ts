@@ -2,7 +2,7 @@
  * Renders the introductory pages of the documentation as HTML. The explainer is a single file that may be opened
  * anywhere, so it carries these pages unless it is part of the documentation site.
  */
-import { readProjectFile } from '../../oracle/runners/project.js'
+import { readProjectFile } from '../../src/host/node/project.js'
 import { renderInline, renderMarkdown } from './markdown.js'
 
 const PAGES = ['zab-in-one-page.md', 'why-zab-is-safe.md', 'glossary.md']

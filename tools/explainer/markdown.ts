@@ -1,7 +1,7 @@
 /** Renders the project's own Markdown for the explainer. Text from a run, such as a node's name, never comes here. */
 import { Marked } from 'marked'
 import { escapeText } from '../../simulation/reports/markup.js'
-import { readProjectFile } from '../../oracle/runners/project.js'
+import { readProjectFile } from '../../src/host/node/project.js'
 
 /** Pages link to scenarios at the address of `npm run explain`. */
 export const LOCAL_EXPLAINER = 'http://127.0.0.1:8765/'

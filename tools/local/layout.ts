@@ -2,9 +2,9 @@
 import path from 'node:path'
 import { GENERATED_TIMING } from '../../src/configuration/generated.js'
 import { PROMETHEUS } from '../../src/configuration/keys.js'
-import type { ServerLocation, ServerPlan, ZooCfgValues } from '../../oracle/runners/launcher/plan.js'
+import type { ServerLocation, ServerPlan, ZooCfgValues } from '../../src/launcher/plan.js'
 import type { ServerSpec } from '../../src/operator/folders/server-specs.js'
-import { planServer } from '../../oracle/runners/launcher/plan.js'
+import { planServer } from '../../src/launcher/plan.js'
 import { advertisedEnsembleOf } from '../../src/operator/folders/server-specs.js'
 
 export const DEFAULT_CLIENT_PORT = 2181

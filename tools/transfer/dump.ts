@@ -1,7 +1,7 @@
 /** Streams a subtree as JSON lines, with parents before their children. */
 import type { Writable } from 'node:stream'
 import { findMaskedDigest } from '../../src/client/acl-text.js'
-import { plainValue } from '../../src/wire/plain-text.js'
+import { plainValue } from '../../src/text/plain-text.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
 import type { Acl, Client, NodeContent, RequestOptions } from '../../src/client/node/index.js'
 import { isError, OPEN } from '../../src/client/node/index.js'

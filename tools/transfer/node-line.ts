@@ -12,11 +12,11 @@ import * as t from 'io-ts'
 import { findMaskedDigest, parseAcl, showAcl } from '../../src/client/acl-text.js'
 import type { Acl } from '../../src/service/acl.js'
 import { isAnyone, permission } from '../../src/service/acl.js'
-import { fromBase64, isBase64, toBase64 } from '../../src/service/base64.js'
+import { fromBase64, isBase64, toBase64 } from '../../src/text/base64.js'
 import { MAX_TTL_MS, ttlMsOf } from '../../src/service/stat.js'
 import type { Stat } from '../../src/service/stat.js'
-import { arrayOf, oneOf, optional, readJsonLine, record, wholeNumber } from '../../src/wire/json.js'
-import { textIn } from '../../src/service/utf8.js'
+import { arrayOf, oneOf, optional, readJsonLine, record, wholeNumber } from '../../src/text/json.js'
+import { textIn } from '../../src/text/utf8.js'
 
 /** Fields that delimit a dump, so that `zab cli load` detects missing lines. Handwritten files may omit both. */
 export interface Markers {

@@ -2,7 +2,7 @@
 import type { Client, RequestOptions } from '../../src/client/api/index.js'
 import { isError, operation } from '../../src/client/api/index.js'
 import { limits } from '../../src/configuration/limits.js'
-import { utf8Length } from '../../src/service/utf8.js'
+import { utf8Length } from '../../src/text/utf8.js'
 
 /** Reads one node. Resolves to undefined if the node has been deleted. */
 export type ReadNode<A> = (path: string) => Promise<A | undefined>

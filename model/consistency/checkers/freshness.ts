@@ -8,7 +8,7 @@
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
-import { TextMap } from '../../../src/text/text-map.js'
+import { TextMap } from '../../../src/collections/text-map.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, requestKey } from '../history/history.js'
 import { firstIndex } from '../lists.js'

@@ -4,8 +4,8 @@
  */
 import * as Zxids from '../../../src/core/zxid.js'
 import type { SessionId } from '../../../src/service/session.js'
-import type { ReadonlyTextMap } from '../../../src/text/text-map.js'
-import { TextMap } from '../../../src/text/text-map.js'
+import type { ReadonlyTextMap } from '../../../src/collections/text-map.js'
+import { TextMap } from '../../../src/collections/text-map.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { byZxid, isCompleted, isWrite } from '../history/history.js'
 import { nodesIn } from '../history/stats.js'

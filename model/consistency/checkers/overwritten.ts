@@ -5,8 +5,8 @@
  * A response shows a *fact* about its node: the node is absent, is present, or has certain data. The response is wrong
  * if it must follow a change that refutes the fact, and every write that can establish the fact precedes that change.
  */
-import type { ReadonlyTextMap } from '../../../src/text/text-map.js'
-import { TextMap } from '../../../src/text/text-map.js'
+import type { ReadonlyTextMap } from '../../../src/collections/text-map.js'
+import { TextMap } from '../../../src/collections/text-map.js'
 import { isSequential } from '../../sequential/create-modes.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, isWrite } from '../history/history.js'

@@ -7,7 +7,7 @@
  * Zxids then identify the change behind each span (watch-triggers.ts), or else a search does (constraints/watches.ts).
  */
 import type { WatchEventType } from '../../../src/service/response.js'
-import { TextMap, TextSet } from '../../../src/text/text-map.js'
+import { TextMap, TextSet } from '../../../src/collections/text-map.js'
 import { changesOf } from './changes.js'
 import type { CompletedCall, Call, History, PersistentWatch, WatchEvent } from '../history/history.js'
 import { isAbandoned, isCompleted, isWrite, showEvent } from '../history/history.js'

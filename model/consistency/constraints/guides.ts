@@ -4,7 +4,7 @@
  *
  * An indeterminate write is *open* if neither a later write nor the end of its session limits when it takes effect.
  */
-import { TextMap, TextSet } from '../../../src/text/text-map.js'
+import { TextMap, TextSet } from '../../../src/collections/text-map.js'
 import { ANY_VERSION } from '../../sequential/operations.js'
 import { failureOf } from '../../sequential/result.js'
 import type { Call, CompletedCall, History } from '../history/history.js'

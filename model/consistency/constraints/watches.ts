@@ -9,7 +9,7 @@
  * An event is *unexplained* until its watch is triggered.
  */
 import type { WatchEventType } from '../../../src/service/response.js'
-import { TextMap } from '../../../src/text/text-map.js'
+import { TextMap } from '../../../src/collections/text-map.js'
 import { hashOf } from '../../sequential/tree.js'
 import type { Call } from '../history/history.js'
 import { isWrite } from '../history/history.js'

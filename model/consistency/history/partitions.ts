@@ -6,7 +6,7 @@
  * compositional.
  */
 import type { SessionId } from '../../../src/service/session.js'
-import { TextMap } from '../../../src/text/text-map.js'
+import { TextMap } from '../../../src/collections/text-map.js'
 import type { Call, History } from './history.js'
 import { isSessionOperation } from './history.js'
 import { append } from '../lists.js'

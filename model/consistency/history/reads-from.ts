@@ -1,6 +1,6 @@
 /** Uses the values that reads returned to decide which indeterminate writes took effect (FWD-4). */
-import type { ReadonlyTextMap } from '../../../src/text/text-map.js'
-import { TextMap, TextSet } from '../../../src/text/text-map.js'
+import type { ReadonlyTextMap } from '../../../src/collections/text-map.js'
+import { TextMap, TextSet } from '../../../src/collections/text-map.js'
 import { ANY_VERSION, orRoot } from '../../sequential/operations.js'
 import { append } from '../lists.js'
 import type { Call, CompletedCall, History } from './history.js'

@@ -5,7 +5,7 @@
  */
 import type { MultiOperation } from '../../../src/service/request.js'
 import type { SessionId } from '../../../src/service/session.js'
-import { TextSet } from '../../../src/text/text-map.js'
+import { TextSet } from '../../../src/collections/text-map.js'
 import type { PartialResult } from '../../sequential/result.js'
 import type { Operation } from '../../sequential/service.js'
 import type { Call } from './history.js'

@@ -1,5 +1,5 @@
 /** Tracks which threads may have become runnable, so that the search does not scan all threads after each move. */
-import { TextMap } from '../../../src/text/text-map.js'
+import { TextMap } from '../../../src/collections/text-map.js'
 import { makeMinimum } from './minimum.js'
 
 /** The event that wakes a sleeping thread. `wakeThread` wakes it in any case. */

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { OPEN } from '../../../src/service/acl.js'
-import { showAddress } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/addresses/host-port.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Address } from '../../../src/transport/address.js'
 import { outcomeWith } from '../../api/result.js'

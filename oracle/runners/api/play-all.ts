@@ -6,8 +6,8 @@
  * happens again, it has no verdict, and the run cannot pass.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Address } from '../../../src/service/configuration/host.js'
-import { showAddress } from '../../../src/service/configuration/host.js'
+import type { Address } from '../../../src/addresses/host-port.js'
+import { showAddress } from '../../../src/addresses/host-port.js'
 import type { Outcome } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import type { Suspect } from '../../api/suspects.js'

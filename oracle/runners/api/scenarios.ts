@@ -2,7 +2,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import recording from '../../../spec/vectors/api/api.json' with { type: 'json' }
-import { showAddress } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/addresses/host-port.js'
 import type { ApiRun } from '../../api/assessment.js'
 import { cutShortIn, differencesIn, mergeDifferences } from '../../api/causes.js'
 import type { Probe } from '../../api/features.js'

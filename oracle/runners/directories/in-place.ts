@@ -8,7 +8,7 @@ import { askLockOwner } from '../../../src/storage/node/lock.js'
 import type { Verdict } from '../../verdict.js'
 import type { DirectoryOptions } from './check.js'
 import { checkDirectories } from './check.js'
-import type { Location } from './location.js'
+import type { Location } from '../../../src/operator/node/location.js'
 import { readCommit } from './scan.js'
 
 /**

@@ -26,7 +26,7 @@ import { readContents } from '../../directories/contents.js'
 import type { Lineage } from '../../directories/lineage.js'
 import { endOf, readLineage } from '../../directories/lineage.js'
 import type { EpochFile, ServerFiles } from '../../directories/server-files.js'
-import type { Location } from './location.js'
+import type { Location } from '../../../src/operator/node/location.js'
 import { NAME_BOTH_DIRECTORIES } from '../../../src/storage/inspection/disk.js'
 
 export interface LogFile {

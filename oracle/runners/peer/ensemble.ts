@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ServerSpec } from '../../../src/operator/folders/server-specs.js'
-import { loopbackSpecs, PORTS_PER_SERVER } from '../launcher/plan.js'
+import { loopbackSpecs, PORTS_PER_SERVER } from '../../../src/launcher/plan.js'
 import { ensembleOf } from '../../../src/operator/folders/server-specs.js'
 import type { EventDetail } from '../../protocol/event.js'
 import type { Verdict } from '../../verdict.js'

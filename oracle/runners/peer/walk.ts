@@ -3,7 +3,7 @@ import type { Random } from '../../../simulation/world/random.js'
 import { pick } from '../../../simulation/world/random.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { arrayOf, oneOf, readJson, record, taggedUnion, wholeNumber } from '../../../src/wire/json.js'
+import { arrayOf, oneOf, readJson, record, taggedUnion, wholeNumber } from '../../../src/text/json.js'
 import type { Direction, LinkFault } from './gate.js'
 
 /** Network faults affect the connections that `server` accepts. `cut` closes them, and `release` ends a `LinkFault`. */

@@ -10,7 +10,7 @@ import type { SessionTracker, TrackedSession } from '../../../src/server/session
 import type { Leadership, Server } from '../../../src/server/state.js'
 import type { SessionId } from '../../../src/service/session.js'
 import { showSessionId } from '../../../src/service/session.js'
-import * as SortedMaps from '../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import { hasFired, type ObservedStep } from '../step.js'
 import { isCovered, isShort, noticeMsOf, termsOf } from '../terms.js'

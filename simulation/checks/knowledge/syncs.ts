@@ -10,7 +10,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { ConnectionId } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
-import * as SortedMaps from '../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import type { ObservedStep } from '../step.js'
 import { isSynced, isVoting } from './contacts.js'
 

@@ -8,7 +8,7 @@ import * as Zxids from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Connection } from '../../../src/server/state.js'
 import type { SessionId } from '../../../src/service/session.js'
-import * as SortedMaps from '../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import type { WorldStep } from '../../world/world-hooks.js'
 import { KnownTerms } from '../terms.js'
 

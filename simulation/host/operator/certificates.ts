@@ -10,7 +10,7 @@ import {
   DAY_MS,
   type Identity,
 } from '../../../src/operator/folders/certificates.js'
-import { optional, readJson, record } from '../../../src/wire/json.js'
+import { optional, readJson, record } from '../../../src/text/json.js'
 
 /** A key is a random text. */
 interface Claims {

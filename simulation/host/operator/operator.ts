@@ -1,5 +1,5 @@
 /** The procedures of an operator that take several steps. */
-import { configurationFrom } from '../../../src/service/configuration/text.js'
+import { configurationFrom } from '../../../src/membership/configuration-text.js'
 import { CONFIGURATION_PATH } from '../../../src/service/path.js'
 import type { Network } from '../../../src/host/host.js'
 import { areCompatible, type Timeouts } from '../../world/timeouts.js'

@@ -1,6 +1,6 @@
 /** Validates the schedules in replay tokens, and the variants that shrinking tries. */
 import * as t from 'io-ts'
-import { arrayOf, oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/wire/json.js'
+import { arrayOf, oneOf, optional, record, taggedUnion, textUpTo, wholeNumber } from '../../../src/text/json.js'
 import { hostFaultGroups } from '../../world/faults.js'
 import { MAX_NUMBER, serverFaultFields, sessionTimeouts, timeouts } from '../../world/scenario/command-codec.js'
 import { smallLimits } from '../system/small-limits.js'

@@ -1,5 +1,5 @@
 /** The simulated host's network: machines, listening ports, the TCP handshake and DNS. */
-import { parseIpAddress } from '../../../src/service/access/address.js'
+import { parseIpAddress } from '../../../src/addresses/ip.js'
 import type { Network } from '../../../src/host/host.js'
 import type { Socket } from '../../../src/host/socket.js'
 import type { Kernel, Route } from './tcp-socket.js'

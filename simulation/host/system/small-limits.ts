@@ -8,7 +8,7 @@
  */
 import * as t from 'io-ts'
 import type { Limits } from '../../../src/configuration/limits.js'
-import { wholeNumber } from '../../../src/wire/json.js'
+import { wholeNumber } from '../../../src/text/json.js'
 
 /** The values that a schedule may give each limit, in ascending order. */
 export const SMALL_LIMITS = {

@@ -1,7 +1,7 @@
 /** The parts of the replay token format that the command line and the explainer share. */
 import { isRight } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { readJson } from '../../../src/wire/json.js'
+import { readJson } from '../../../src/text/json.js'
 
 /** Identifies the format version. Tokens with another version are rejected. */
 export const PREFIX = 'zab1.'

@@ -1,6 +1,6 @@
 /** Tracks a session's watchers, and removes server-side watches that have no watcher. Paths include the chroot. */
 import { errorCode } from '../../service/error.js'
-import { TextMap, TextSet } from '../../text/text-map.js'
+import { TextMap, TextSet } from '../../collections/text-map.js'
 import { watcherType } from '../../service/watcher-type.js'
 import type { ClientOperation } from '../protocol.js'
 import { isInterrupted } from '../protocol.js'

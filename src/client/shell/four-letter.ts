@@ -1,7 +1,7 @@
 /** A client for ZooKeeper's four-letter commands. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import type { Address } from '../../service/configuration/host.js'
+import type { Address } from '../../addresses/host-port.js'
 import { problemOf } from '../../host/runtime/problem.js'
 import type { Dial } from '../../host/socket.js'
 import { limits } from '../../configuration/limits.js'

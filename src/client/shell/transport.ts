@@ -2,7 +2,7 @@
 import { limits as defaultLimits, type Limits } from '../../configuration/limits.js'
 import type { Host } from '../../host/host.js'
 import type { Clock } from '../../host/runtime/clock.js'
-import { parseIpAddress } from '../../service/access/address.js'
+import { parseIpAddress } from '../../addresses/ip.js'
 import { ApplicationSession } from '../api/application-session.js'
 import type { Client } from '../api/client.js'
 import type { ClientCredential, SessionOptions } from '../api/options.js'

@@ -4,7 +4,7 @@ import { REPORT_WORD } from '../../admin/report.js'
 import { fourLetter } from '../../client/shell/four-letter.js'
 import type { LockOwner } from '../../host/lock.js'
 import type { Dial } from '../../host/socket.js'
-import { type Address, showAddress } from '../../service/configuration/host.js'
+import { type Address, showAddress } from '../../addresses/host-port.js'
 import { REPORT_TIMEOUT_MS } from '../survey/access.js'
 import { readSummary } from '../survey/survey.js'
 

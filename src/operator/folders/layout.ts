@@ -1,7 +1,7 @@
 /** Names the files in the directory of `zab init`, and decides where a server keeps its files on its host. */
 import path from 'node:path'
 import type { ServerId } from '../../core/configuration.js'
-import type { Address } from '../../service/configuration/host.js'
+import type { Address } from '../../addresses/host-port.js'
 
 /** The paths relative to the directory. Only those in `authority` and `source` cannot be written again. */
 export const FILES = {

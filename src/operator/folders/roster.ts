@@ -2,9 +2,9 @@
 import type { Revocations } from '../../configuration/revocations.js'
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import { isBefore, ZERO, type Zxid } from '../../core/zxid.js'
-import { ensembleProperties } from '../../service/configuration/ensemble.js'
-import type { Address } from '../../service/configuration/host.js'
-import { hasSameAddresses, hasWildcardHost } from '../../service/configuration/server-line.js'
+import { ensembleProperties } from '../../membership/ensemble-keys.js'
+import type { Address } from '../../addresses/host-port.js'
+import { hasSameAddresses, hasWildcardHost } from '../../membership/server-line.js'
 import { type Layout, locationOf, type ServerPlace } from './layout.js'
 import { advertisedMemberOf, checkAddresses, type ServerSpec, TLS_CLIENT_PORT, withFreePorts } from './server-specs.js'
 

@@ -3,7 +3,7 @@ import { sha1 } from '@noble/hashes/legacy.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { base64urlnopad } from '@scure/base'
 import type { Host } from '../../host/host.js'
-import { toBase64 } from '../../service/base64.js'
+import { toBase64 } from '../../text/base64.js'
 import { type Secret, secret } from '../../service/secret.js'
 
 type RandomBytes = Host['randomBytes']

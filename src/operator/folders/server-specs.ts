@@ -3,9 +3,9 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import { ZERO } from '../../core/zxid.js'
-import { canonicalHost, isSameHost, isWildcardHost, withBrackets } from '../../service/configuration/host.js'
-import { parseTypedAddress } from '../../service/configuration/typed-address.js'
-import { parseIpAddress } from '../../service/access/address.js'
+import { canonicalHost, isSameHost, isWildcardHost, withBrackets } from '../../addresses/host-port.js'
+import { parseTypedAddress } from '../../addresses/typed-address.js'
+import { parseIpAddress } from '../../addresses/ip.js'
 import type { Layout } from './layout.js'
 
 /** The id, role, host and ports of one server. */

@@ -6,7 +6,7 @@ import { lineOf, removalOf, removedMembersIn, withLines, withoutLines } from '..
 import type { Settings } from '../../configuration/settings.js'
 import { parse } from '../../configuration/zoo-cfg.js'
 import type { Member } from '../../core/configuration.js'
-import { showError } from '../../service/configuration/error.js'
+import { showError } from '../../text/configuration-error.js'
 import { FILES } from './layout.js'
 import { type Outcome, refuse } from './refusal.js'
 import { type KnownServer, overlaps, type Roster, serversWith } from './roster.js'

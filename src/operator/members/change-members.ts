@@ -5,7 +5,7 @@ import { mergeRevocations, parseRevocations, REVOKED_KEY } from '../../configura
 import type { Member, ServerId } from '../../core/configuration.js'
 import { globalClock } from '../../host/runtime/clock.js'
 import { sleep } from '../../host/runtime/wait.js'
-import type { Address } from '../../service/configuration/host.js'
+import type { Address } from '../../addresses/host-port.js'
 import { issueServer, readEnsemble, refreshFolders } from '../folders/commands.js'
 import type { FolderHost } from '../folders/host.js'
 import { type FolderRefusal, refuseFailure } from '../folders/refusal.js'

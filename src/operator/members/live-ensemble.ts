@@ -2,7 +2,7 @@
 import { memberOf } from '../../configuration/server-lines.js'
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import { isAfter } from '../../core/zxid.js'
-import { configurationFrom } from '../../service/configuration/text.js'
+import { configurationFrom } from '../../membership/configuration-text.js'
 import type { Report } from '../../admin/report.js'
 import { highestOf } from '../folders/roster.js'
 

@@ -6,7 +6,7 @@
  * before the promotion, because a promotion needs all voters (RECFG-2). A live one is removed afterwards.
  */
 import { isReplicated, type Member, type ServerId } from '../../core/configuration.js'
-import { type Address, isSameHost } from '../../service/configuration/host.js'
+import { type Address, isSameHost } from '../../addresses/host-port.js'
 import { driftOf } from '../survey/drift.js'
 import { isCurrent, type LiveEnsemble, memberIn, reportOf, standingOf, votersBesides } from './live-ensemble.js'
 import type { Refusal } from './refusal.js'

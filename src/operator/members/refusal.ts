@@ -1,7 +1,7 @@
 /** The reasons for which `zab member` stops, each with its remedy. */
 import { REVOKED_KEY } from '../../configuration/revocations.js'
 import type { Member, ServerId } from '../../core/configuration.js'
-import { type Address, showAddress } from '../../service/configuration/host.js'
+import { type Address, showAddress } from '../../addresses/host-port.js'
 import { type Drift, showDrift } from '../survey/drift.js'
 
 export type Refusal =

@@ -2,7 +2,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { getOrElse, tryCatch } from 'fp-ts/lib/Option.js'
-import { canonicalHost } from '../../service/configuration/host.js'
+import { canonicalHost } from '../../addresses/host-port.js'
 import type { CertificateFacts, Certificates } from '../folders/certificates.js'
 
 export const nodeCertificates: Certificates = {

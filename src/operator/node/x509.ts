@@ -17,7 +17,7 @@ import {
 } from '@peculiar/x509'
 import { authoritySubjectOf } from '../../configuration/generated.js'
 import { serialOf } from '../../configuration/revocations.js'
-import { canonicalHost } from '../../service/configuration/host.js'
+import { canonicalHost } from '../../addresses/host-port.js'
 import { AUTHORITY_DAYS, type CertificateRequest, DAY_MS, type Identity } from '../folders/certificates.js'
 
 const KEYS = { name: 'ECDSA', namedCurve: 'P-256' } as const

@@ -5,8 +5,8 @@
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import type { Network } from '../../host/host.js'
 import { codeOf } from '../../host/runtime/problem.js'
-import { isWildcardHost, showAddress } from '../../service/configuration/host.js'
-import { addressesOf } from '../../service/configuration/server-line.js'
+import { isWildcardHost, showAddress } from '../../addresses/host-port.js'
+import { addressesOf } from '../../membership/server-line.js'
 import type { Address } from '../../transport/address.js'
 import type { OldData } from './old-data.js'
 

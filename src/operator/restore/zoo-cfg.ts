@@ -7,7 +7,7 @@ import { valueIn, withValue } from '../../configuration/server-lines.js'
 import type { StartConfiguration } from '../../configuration/start-configuration.js'
 import type { Files } from '../../host/host.js'
 import { orThrow, readBytes } from '../../host/small-file.js'
-import type { ConfigurationError } from '../../service/configuration/error.js'
+import type { ConfigurationError } from '../../text/configuration-error.js'
 import { replaceFile, withFile } from '../../storage/file-operations.js'
 
 /** Reads a zoo.cfg as the server does at its start. */

@@ -6,7 +6,7 @@ import { fourLetter } from '../../client/shell/four-letter.js'
 import { establish, transportOver } from '../../client/shell/transport.js'
 import type { Host } from '../../host/host.js'
 import { globalClock } from '../../host/runtime/clock.js'
-import type { Address } from '../../service/configuration/host.js'
+import type { Address } from '../../addresses/host-port.js'
 import { type Access, type Membership, survey } from './survey.js'
 
 /** For an ensemble with TLS, `dial` performs the handshake. */

@@ -1,6 +1,6 @@
 /** All of `zab status`, except for its output. */
 import { sleep } from '../../host/runtime/wait.js'
-import type { Address } from '../../service/configuration/host.js'
+import type { Address } from '../../addresses/host-port.js'
 import { accessFrom, type SurveyHost, type Visit } from './access.js'
 import { survey } from './survey.js'
 import { type Verdict, verdictOf } from './verdict.js'

@@ -5,8 +5,8 @@ import { type Configuration, isReplicated, type ServerId } from '../../core/conf
 import { isVoter, votersOf } from '../../core/quorum.js'
 import { isAfter } from '../../core/zxid.js'
 import { serversOf } from '../../server/reason.js'
-import { ensembleProperties } from '../../service/configuration/ensemble.js'
-import { showAddress } from '../../service/configuration/host.js'
+import { ensembleProperties } from '../../membership/ensemble-keys.js'
+import { showAddress } from '../../addresses/host-port.js'
 import { PUBLIC_KEY } from '../../service/session-key.js'
 import { isZab, type Sighting } from './survey.js'
 

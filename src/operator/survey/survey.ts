@@ -5,12 +5,12 @@ import { type Load, type Report, REPORT_WORD, reportCodec } from '../../admin/re
 import { REVOKED_KEY } from '../../configuration/revocations.js'
 import { type SharedSettings, sharedSettingsOf } from '../../configuration/shared-settings.js'
 import { type Configuration, type Member, type ServerId, staticConfiguration } from '../../core/configuration.js'
-import { type Address, isLoopbackHost, isWildcardHost, showAddress } from '../../service/configuration/host.js'
-import { configurationFrom } from '../../service/configuration/text.js'
+import { type Address, isLoopbackHost, isWildcardHost, showAddress } from '../../addresses/host-port.js'
+import { configurationFrom } from '../../membership/configuration-text.js'
 import { NODE_BYTES } from '../../service/footprint.js'
 import { costOf } from '../../service/watch.js'
 import { CLOSED_WITHOUT_RESPONSE } from '../../client/shell/four-letter.js'
-import { readJson } from '../../wire/json.js'
+import { readJson } from '../../text/json.js'
 
 /** Why an address has given no response. `Untrusted` means that this command has refused the server's certificate. */
 export type Silence = 'Down' | 'Expired' | 'Untrusted' | 'Closed'

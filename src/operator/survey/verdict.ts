@@ -3,7 +3,7 @@ import type { Configuration, ServerId } from '../../core/configuration.js'
 import { isQuorum, isVoter, type QuorumSystem, weightOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
 import { serversOf } from '../../server/reason.js'
-import { showAddress } from '../../service/configuration/host.js'
+import { showAddress } from '../../addresses/host-port.js'
 import { type Drift, driftAmong } from './drift.js'
 import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
 import {

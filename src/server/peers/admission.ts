@@ -9,7 +9,7 @@ import type { Configuration, ServerId } from '../../core/configuration.js'
 import type { Peer } from '../../core/peer.js'
 import { votersOf } from '../../core/quorum.js'
 import * as Zxids from '../../core/zxid.js'
-import { allAddressesOf } from '../../service/configuration/server-line.js'
+import { allAddressesOf } from '../../membership/server-line.js'
 
 /** Returns whether the history or zoo.cfg lists the server. */
 export const isKnownMember = (

@@ -20,7 +20,7 @@ import { votersOf } from '../../core/quorum.js'
 import { MINIMAL_VOTE, nextRound } from '../../core/vote.js'
 import type { Epoch } from '../../core/zxid.js'
 import { MAX_EPOCH, show } from '../../core/zxid.js'
-import { MAX_MEMBERS } from '../../service/configuration/text.js'
+import { MAX_MEMBERS } from '../../membership/configuration-text.js'
 
 /** How many epochs a peer's claim may be ahead of this server. */
 export const epochLimits = {

@@ -3,7 +3,7 @@ import { isReplicated, type Member } from '../../core/configuration.js'
 import { isEnabled } from '../../core/membership.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
-import { MAX_MEMBERS } from '../../service/configuration/text.js'
+import { MAX_MEMBERS } from '../../membership/configuration-text.js'
 import type { ServerConfig } from '../config.js'
 import { type Outcome, outcome, type View } from '../part.js'
 

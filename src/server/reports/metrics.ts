@@ -1,7 +1,7 @@
 /** Server statistics for metrics and the four-letter words. */
 import type { Epoch, Zxid } from '../../core/zxid.js'
 import * as Databases from '../../service/database.js'
-import * as SortedMaps from '../../service/sorted-map.js'
+import * as SortedMaps from '../../collections/sorted-map.js'
 import { REAPER } from '../../service/stat.js'
 import { leadsWithoutClients, type ServerConfig } from '../config.js'
 import type { Server } from '../state.js'

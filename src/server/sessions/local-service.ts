@@ -6,7 +6,7 @@
  * local, and end when the server finds a quorum.
  */
 import type { SessionId } from '../../service/session.js'
-import * as SortedMaps from '../../service/sorted-map.js'
+import * as SortedMaps from '../../collections/sorted-map.js'
 import { type Outcome, outcome, type View } from '../part.js'
 import type { ExpiryBatch, ExpirySearch, SessionTracker } from './tracker.js'
 import * as Trackers from './tracker.js'

@@ -1,12 +1,12 @@
 /** Validates ACLs and checks permissions against them. */
 import { compile, permits } from './compiled-acl.js'
-import { contains, isRange } from './address.js'
+import { contains, isRange } from '../../addresses/ip.js'
 import type { CompiledAcl } from './compiled-acl.js'
 import type { Acl, Id } from '../acl.js'
 import { isAnyone, OPEN, permission, SUPER } from '../acl.js'
 import { isDistinguishedName } from './distinguished-name.js'
 import { intern, keyOf } from './interned-acls.js'
-import * as SortedMaps from '../sorted-map.js'
+import * as SortedMaps from '../../collections/sorted-map.js'
 import type { ServiceSettings } from '../settings.js'
 
 /**

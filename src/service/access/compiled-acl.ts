@@ -5,11 +5,11 @@
  * The tables are sorted maps, because a client could choose ids that collide in a hash table.
  */
 import { ANYONE } from '../acl.js'
-import * as SortedMaps from '../sorted-map.js'
-import { networkKey, parseIpAddress, parseRange } from './address.js'
+import * as SortedMaps from '../../collections/sorted-map.js'
+import { networkKey, parseIpAddress, parseRange } from '../../addresses/ip.js'
 import type { Acl, Id } from '../acl.js'
-import type { Key, MutableMap } from '../sorted-map.js'
-import type { IpAddress } from './address.js'
+import type { Key, MutableMap } from '../../collections/sorted-map.js'
+import type { IpAddress } from '../../addresses/ip.js'
 
 /** Permission bits by id or by network. */
 type Grants = MutableMap<Key, number>

@@ -3,7 +3,7 @@
  * client's identities, so a 60-byte request can produce a 60 kB ACL. Without interning, every znode would hold a copy.
  */
 import type { Acl } from '../acl.js'
-import * as SortedMaps from '../sorted-map.js'
+import * as SortedMaps from '../../collections/sorted-map.js'
 
 /** ACLs by their serialized form. A `Map` would be slow, because V8 hashes very long strings by length alone. */
 let aclsByKey = SortedMaps.empty<string, WeakRef<readonly Acl[]>>()

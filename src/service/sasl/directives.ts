@@ -1,7 +1,7 @@
 /** Parses and formats DIGEST-MD5 tokens: `name=value,name="quoted value",…` (RFC 2831, 7.1). */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { textIn } from '../utf8.js'
+import { textIn } from '../../text/utf8.js'
 
 /** The reason for a failed SASL authentication. It never reveals a secret or whether a user exists. */
 export type SaslError =

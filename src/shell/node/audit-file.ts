@@ -13,7 +13,7 @@ import { showPermissions } from '../../client/acl-text.js'
 import type { Acl } from '../../service/acl.js'
 import { clientInfo } from '../../service/authentication.js'
 import { showSessionId } from '../../service/session.js'
-import { plainLine } from '../../wire/plain-text.js'
+import { plainLine } from '../../text/plain-text.js'
 
 /** The number of files kept, as in ZooKeeper's logging configuration. */
 export const AUDIT_FILES = 10

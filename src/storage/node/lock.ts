@@ -14,7 +14,7 @@ import * as path from 'node:path'
 import { StorageFailure } from '../error.js'
 import type { Lock, LockOwner } from '../../host/lock.js'
 import { problemOf } from '../../host/runtime/problem.js'
-import { plainLine } from '../../wire/plain-text.js'
+import { plainLine } from '../../text/plain-text.js'
 import { attempt } from './file-system.js'
 import { probeSameDirectory, openSocketDirectory, type SocketDirectory } from './lock-directory.js'
 import {

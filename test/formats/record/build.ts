@@ -2,13 +2,8 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { prepareDirectory } from '../../../oracle/runners/launcher/directory.js'
-import {
-  loopbackSpecs,
-  planServer,
-  PORTS_PER_SERVER,
-  type ZooCfgValues,
-} from '../../../oracle/runners/launcher/plan.js'
+import { prepareDirectory } from '../../../src/launcher/node/directory.js'
+import { loopbackSpecs, planServer, PORTS_PER_SERVER, type ZooCfgValues } from '../../../src/launcher/plan.js'
 import { ensembleOf } from '../../../src/operator/folders/server-specs.js'
 import { freePorts } from '../../support/ports.js'
 import { ServerProcess } from '../../support/server-process.js'

@@ -2,7 +2,7 @@
 import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
+import { zooCfgFile } from '../../../src/launcher/node/directory.js'
 import { VERSION_DIRECTORY } from '../../../src/storage/names.js'
 import { buildOlder } from '../../support/older-builds.js'
 import { type Build, makeServers, runZab, WORK } from './build.js'

@@ -1,7 +1,7 @@
 /** Records data directories and a backup, with the state that a client has read from the servers that wrote them. */
 import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
+import { zooCfgFile } from '../../../src/launcher/node/directory.js'
 import { type Client, operation } from '../../../src/client/node/index.js'
 import { filesOf, SUPERBLOCK, VERSION_DIRECTORY } from '../../../src/storage/names.js'
 import { LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD } from '../../../src/wire/log.js'

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { queryStatus } from '../../../oracle/runners/launcher/readiness.js'
+import { queryStatus } from '../../../src/launcher/node/readiness.js'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
 import { limitsFor } from '../../../src/configuration/limits.js'
 import * as Zxids from '../../../src/core/zxid.js'

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { zooCfgFile } from '../../../oracle/runners/launcher/directory.js'
+import { zooCfgFile } from '../../../src/launcher/node/directory.js'
 import type { Client } from '../../../src/client/node/index.js'
 import { connect } from '../../../src/client/node/index.js'
 import type { SessionId } from '../../../src/service/session.js'

@@ -1,7 +1,7 @@
 /** Tests which old servers a restore looks for, and how long it waits for them, on scripted sockets. */
 import { expect, it, vi } from 'vitest'
 import { findRunning, isLeftOut } from '../../../src/operator/restore/old-servers.js'
-import { type Address, showAddress } from '../../../src/service/configuration/host.js'
+import { type Address, showAddress } from '../../../src/addresses/host-port.js'
 import { messageWith } from '../../support/messages.js'
 import { FakeSocket, useFakeClock } from '../../transport/fake-socket.js'
 import { ensembleOf, oldDataOf } from './support.js'

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import type { DirectoryOptions } from '../../../oracle/runners/directories/check.js'
 import { checkDirectories } from '../../../oracle/runners/directories/check.js'
-import type { Location } from '../../../oracle/runners/directories/location.js'
+import type { Location } from '../../../src/operator/node/location.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { staticConfiguration } from '../../../src/core/configuration.js'

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { locate } from '../../../oracle/runners/directories/location.js'
+import { locate } from '../../../src/operator/node/location.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 
 it.each(['quorum.auth.enableSasl=true', 'observerMasterPort=2191'])(

@@ -11,7 +11,7 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Build, BuildOptions, Files } from '../../../proofs/source/lake.js'
 import { buildIn } from '../../../proofs/source/lake.js'
-import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
+import { makeDirectorySync } from '../../../src/host/node/make-directory.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 
 const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'zab/lean')

@@ -1,6 +1,6 @@
 /** Names the situations that a session meets in a run of real servers. */
 import { isShort } from '../../../src/server/sessions/lease.js'
-import * as SortedMaps from '../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import type { Story } from './lease-calls.js'
 import { trackedIn } from './lease-calls.js'
 

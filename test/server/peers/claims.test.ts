@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { MAX_EPOCH } from '../../../src/core/zxid.js'
 import { checkedStep, RESERVED_EPOCH } from '../../../src/server/peers/claims.js'
-import { MAX_MEMBERS } from '../../../src/service/configuration/text.js'
+import { MAX_MEMBERS } from '../../../src/membership/configuration-text.js'
 import {
   ackEpoch,
   configuration,

@@ -1,7 +1,7 @@
 /** Tests how the session tracker handles deadline buckets, session owners and closing sessions. */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import * as SortedMaps from '../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import type { SessionId } from '../../../src/service/session.js'
 import type { SessionTracker, TrackedSession } from '../../../src/server/sessions/tracker.js'
 import * as Trackers from '../../../src/server/sessions/tracker.js'

@@ -11,7 +11,7 @@ import type { Checker } from '../../../simulation/world/options.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Server } from '../../../src/server/state.js'
 import type { TrackedSession } from '../../../src/server/sessions/tracker.js'
-import * as SortedMaps from '../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../src/collections/sorted-map.js'
 
 /** Server 3 leads, and server 4 observes. Client n begins at server n + 1. */
 const OPTIONS = { seed: 1, voters: 3, observers: 1, clients: 3, profile: { limits: [], features: [] } }

@@ -30,7 +30,7 @@ import type { Server } from '../../../src/server/state.js'
 import { SUPER } from '../../../src/service/acl.js'
 import { errorCode } from '../../../src/service/error.js'
 import { LIMITS, STATS } from '../../../src/service/quota.js'
-import * as SortedMaps from '../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import { sampled } from '../../support/campaign.js'
 
 const staticFaults = faultNames.filter((fault) => fault !== 'reconfigure')

@@ -1,7 +1,7 @@
 /** Builds the program that holds a CuratorCache. */
 import path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { checkout } from '../../../oracle/runners/project.js'
+import { checkout } from '../../../src/host/node/project.js'
 import { readTextSync } from '../../../src/host/node/small-file.js'
 import { compileJava, CURATOR_CLASS_PATH } from '../java.js'
 

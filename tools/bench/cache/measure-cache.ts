@@ -1,7 +1,7 @@
 /** Measures how fast a client's cache loads and follows a large tree. Both caches take turns on one server. */
 import type { Client, MultiOperation } from '../../../src/client/node/index.js'
 import { connect, operation } from '../../../src/client/node/index.js'
-import { showAddress } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/addresses/host-port.js'
 import type { Ensemble } from '../ensemble.js'
 import { awaitLeader } from '../ensemble.js'
 import type { Samples } from '../metric.js'

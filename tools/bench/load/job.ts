@@ -1,7 +1,7 @@
 /** The JSON messages between the benchmark and the load process. */
 import * as t from 'io-ts'
-import type { Address } from '../../../src/service/configuration/host.js'
-import { oneOf, optional, record, taggedUnion } from '../../../src/wire/json.js'
+import type { Address } from '../../../src/addresses/host-port.js'
+import { oneOf, optional, record, taggedUnion } from '../../../src/text/json.js'
 
 export type LoadOperation = 'create' | 'set' | 'read' | 'sync' | 'multi-read' | 'large-write' | 'large-multi'
 

@@ -1,6 +1,6 @@
 /** A session of the load client. It reconnects only on request, so a connection loss cannot go unnoticed. */
 import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
-import type { Address } from '../../../src/service/configuration/host.js'
+import type { Address } from '../../../src/addresses/host-port.js'
 import { errorCode } from '../../../src/service/error.js'
 import type { Reply } from '../../../src/service/response.js'
 import { ClientSession } from '../../../src/client/shell/session.js'

@@ -9,7 +9,7 @@ import type { Change } from '../../../src/storage/inspection/read-only.js'
 import type { LogFile } from '../../../oracle/runners/directories/scan.js'
 import { show } from '../../../src/core/zxid.js'
 import type { Zxid } from '../../../src/core/zxid.js'
-import { plainLine } from '../../../src/wire/plain-text.js'
+import { plainLine } from '../../../src/text/plain-text.js'
 import { pluralize } from '../../../src/text/quantities.js'
 
 /** File names and reasons are untrusted, so each line is sanitized and truncated to this length. */

@@ -4,7 +4,7 @@ import { descriptionsOf } from '../../../oracle/report/descriptions.js'
 import type { Invariant } from '../../../spec/clauses/invariants.js'
 import type { Clause } from '../../../spec/clauses/parse.js'
 import { readClauses, readInvariants } from './clause-files.js'
-import { checkout } from '../../../oracle/runners/project.js'
+import { checkout } from '../../../src/host/node/project.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 
 /** Returns the clauses and invariants. If their files are unreadable, it only warns: a verdict may have taken hours. */

@@ -4,7 +4,7 @@ import type { Invariant } from '../../../spec/clauses/invariants.js'
 import { parseInvariants } from '../../../spec/clauses/invariants.js'
 import type { Clause, SourceText } from '../../../spec/clauses/parse.js'
 import { parseClauses, topics } from '../../../spec/clauses/parse.js'
-import { checkout, readProjectFile } from '../../../oracle/runners/project.js'
+import { checkout, readProjectFile } from '../../../src/host/node/project.js'
 
 /** Reads the clause files of the checkout at `root`, in reading order. Throws if a file is missing. */
 export const readClauseTexts = (root: string): readonly SourceText[] =>

@@ -1,7 +1,7 @@
 /** Tab completion for command names and znode paths. */
 import type { Client } from '../../../src/client/node/index.js'
 import { commandNames } from './shell.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 
 /** The result that Node's readline expects: the candidates, and the text that they would replace. */
 export type TabCompletion = [readonly string[], string]

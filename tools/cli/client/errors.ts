@@ -5,10 +5,10 @@
 import { lefts } from 'fp-ts/lib/ReadonlyArray.js'
 import { isError } from '../../../src/client/node/index.js'
 import { QUOTA_PATH } from '../../../src/service/path.js'
-import { parseMemberLine } from '../../../src/service/configuration/server-line.js'
+import { parseMemberLine } from '../../../src/membership/server-line.js'
 import { EXIT } from '../exit-code.js'
 import { UsageError } from './shell-command.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 
 /** The failed command, its first path argument and optionally all its arguments. */
 export interface FailedCommand {

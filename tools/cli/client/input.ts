@@ -1,5 +1,5 @@
 /** Reads input lines so that Ctrl-C can interrupt a blocked read. */
-import { linesOf, STANDARD_INPUT } from '../../../oracle/runners/lines.js'
+import { linesOf, STANDARD_INPUT } from '../../../src/host/node/lines.js'
 
 /** Yields the lines of a file or standard input. Ends without an error when `stop` is aborted. */
 export async function* linesUntil(stop: AbortSignal, file: string, maxBytes?: number): AsyncGenerator<string, void> {

@@ -1,9 +1,9 @@
 /** Runs the shell interactively, for one command, or for a script on standard input. */
 import type { Interface } from 'node:readline'
 import { createInterface } from 'node:readline'
-import { STANDARD_INPUT } from '../../../oracle/runners/lines.js'
+import { STANDARD_INPUT } from '../../../src/host/node/lines.js'
 import { InputError } from '../../../src/host/small-file.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 import { EXIT } from '../exit-code.js'
 import { printText, reportUsageError } from '../output.js'
 import { draw, lineEditorOutput } from '../terminal.js'

@@ -2,7 +2,7 @@
 import path from 'node:path'
 import { type Either, isLeft, right } from 'fp-ts/lib/Either.js'
 import { clientOptionsOf, type Setting } from '../../../src/configuration/java-options.js'
-import type { ConfigurationError } from '../../../src/service/configuration/error.js'
+import type { ConfigurationError } from '../../../src/text/configuration-error.js'
 
 export type JavaOptions = Either<ConfigurationError | readonly ConfigurationError[], readonly Setting[]>
 

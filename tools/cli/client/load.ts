@@ -5,7 +5,7 @@
  * connection lost.
  */
 import { statSync } from 'node:fs'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { printText, reportUsageError } from '../output.js'

@@ -8,7 +8,7 @@ import type { CommandArguments } from './flags.js'
 import type { CommandResult, CommandContext, ShellCommand } from './shell-command.js'
 import { UsageError, numberOf } from './shell-command.js'
 import { showData, showNames, showStat, statJson, withStat } from './show.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 import { childrenOf, deleteSubtree, join, walk } from '../../transfer/subtree.js'
 import { dataJson } from '../../transfer/node-line.js'
 

@@ -4,7 +4,7 @@ import { type ConnectString, LOCAL_SERVER, parseConnectString } from '../../../s
 import type { Client, ConnectOptions } from '../../../src/client/node/index.js'
 import { connect, isError, ZooKeeperError } from '../../../src/client/node/index.js'
 import { CONNECTION_CLOSED } from '../../../src/client/shell/session.js'
-import { showAddress } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/addresses/host-port.js'
 import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
 import { reportUsageError } from '../output.js'

@@ -9,7 +9,7 @@ import type { CommandArguments } from './flags.js'
 import type { ShellCommand } from './shell-command.js'
 import { UsageError, numberOf } from './shell-command.js'
 import { showData } from './show.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 
 const FLAGS: readonly (readonly [flag: string, limit: keyof Quota])[] = [
   ['n', 'count'],

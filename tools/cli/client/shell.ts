@@ -4,7 +4,7 @@ import { parseConnectString, showConnectString } from '../../../src/client/conne
 import type { Client, ConnectOptions, WatchedEvent } from '../../../src/client/node/index.js'
 import { EXIT } from '../exit-code.js'
 import { zabCommand } from '../invocation.js'
-import { projectVersion } from '../../../oracle/runners/project.js'
+import { projectVersion } from '../../../src/host/node/project.js'
 import { accessCommands } from './access.js'
 import { failureOf } from './errors.js'
 import { argumentsOf, type CommandArguments, splitArguments } from './flags.js'
@@ -13,7 +13,7 @@ import { open, resolveHosts } from './open.js'
 import { quotaCommands } from './quota.js'
 import type { CommandResult, ShellCommand } from './shell-command.js'
 import { UsageError } from './shell-command.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 
 export interface ShellOptions {
   readonly hosts: string

@@ -4,7 +4,7 @@ import { showAcl, showPermissions } from '../../../src/client/acl-text.js'
 import { fromBigInt, show, toHex } from '../../../src/core/zxid.js'
 import type { Acl } from '../../../src/service/acl.js'
 import { showSessionId } from '../../../src/service/session.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 
 /** Formats a stat with one field per line. */
 export const showStat = (stat: Stat): string =>

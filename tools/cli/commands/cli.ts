@@ -7,7 +7,7 @@
 import type { Command } from 'commander'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { LOCAL_SERVER, showConnectString } from '../../../src/client/connect-string.js'
-import { showAddress } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/addresses/host-port.js'
 import type { AddCommand } from '../command.js'
 import { stopOnSignal, withExample } from '../command.js'
 import { durationOption } from '../duration.js'

@@ -6,7 +6,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { errorLines } from '../../../src/service/configuration/error.js'
+import { errorLines } from '../../../src/text/configuration-error.js'
 import { readStartConfiguration } from '../../../src/shell/read-configuration.js'
 import type { StartConfiguration } from '../../../src/configuration/start-configuration.js'
 import { nodeHost } from '../../../src/shell/node/host.js'

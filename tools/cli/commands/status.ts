@@ -8,8 +8,8 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { InvalidArgumentError } from 'commander'
-import { showAddress } from '../../../src/service/configuration/host.js'
-import type { Address } from '../../../src/service/configuration/host.js'
+import { showAddress } from '../../../src/addresses/host-port.js'
+import type { Address } from '../../../src/addresses/host-port.js'
 import type { AccessFlags, ClientFileFlags, TlsFlags } from '../client/credentials.js'
 import { credentialsOf, withClientFile, withTls } from '../client/credentials.js'
 import { networkOf } from '../client/network.js'

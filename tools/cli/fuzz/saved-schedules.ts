@@ -5,7 +5,7 @@ import { bimap, isLeft, isRight, left, traverseReadonlyNonEmptyArrayWithIndex } 
 import { pipe } from 'fp-ts/lib/function.js'
 import type { ReadonlyNonEmptyArray } from 'fp-ts/lib/ReadonlyNonEmptyArray.js'
 import { readStrictTextSync } from '../../../src/host/node/small-file.js'
-import { showError } from '../../../src/service/configuration/error.js'
+import { showError } from '../../../src/text/configuration-error.js'
 import type { Replayable } from './token.js'
 import { TOKEN_HINT, unpackToken } from './token.js'
 

@@ -8,7 +8,7 @@ import { hostSchedule } from '../../../simulation/host/schedule/codec.js'
 import type { Scenario } from '../../../simulation/world/scenario/scenario.js'
 import { parseScenario, renderScenario } from '../../../simulation/world/scenario/scenario.js'
 import { isHostJson, MAX_JSON_BYTES, PREFIX } from '../../../simulation/world/scenario/token-format.js'
-import { readJson } from '../../../src/wire/json.js'
+import { readJson } from '../../../src/text/json.js'
 
 /** The content of a token. Only a schedule of whole servers has a `level`. */
 export type Replayable = Scenario | HostSchedule

@@ -1,6 +1,6 @@
 /** Formats the result of `zab init` as text and as JSON. */
 import path from 'node:path'
-import { isLoopbackHost, isSameHost, showAddress } from '../../../src/service/configuration/host.js'
+import { isLoopbackHost, isSameHost, showAddress } from '../../../src/addresses/host-port.js'
 import { pluralize } from '../../../src/text/quantities.js'
 import type { ServerSpec } from '../../../src/operator/folders/server-specs.js'
 import { shellQuote } from '../../../src/configuration/shell-quote.js'

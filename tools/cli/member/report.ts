@@ -6,7 +6,7 @@ import { type ExistingEnsemble, type KnownServer, placeOf, serverIn } from '../.
 import type { Changed } from '../../../src/operator/members/change-members.js'
 import { type Change, newcomerOf, removedBy } from '../../../src/operator/members/next-step.js'
 import { nameOf } from '../../../src/operator/members/refusal.js'
-import { isSameHost } from '../../../src/service/configuration/host.js'
+import { isSameHost } from '../../../src/addresses/host-port.js'
 import { checkTolerance, describeServer, type InitReport } from '../init/report.js'
 import { zabCommand } from '../invocation.js'
 

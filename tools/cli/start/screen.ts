@@ -1,6 +1,6 @@
 /** Displays an ensemble's status as a live table, as log lines or as JSON lines. */
 import { alignColumns } from '../../../src/text/tables.js'
-import { plainValue } from '../../../src/wire/plain-text.js'
+import { plainValue } from '../../../src/text/plain-text.js'
 import { draw, type Output } from '../terminal.js'
 import type { Status } from './status.js'
 

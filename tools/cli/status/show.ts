@@ -1,7 +1,7 @@
 /** Formats the verdict of `zab status` for people. */
 import { REVOKED_KEY } from '../../../src/configuration/revocations.js'
 import { serversOf } from '../../../src/server/reason.js'
-import { plainLine } from '../../../src/wire/plain-text.js'
+import { plainLine } from '../../../src/text/plain-text.js'
 import { type Drift, showDrift } from '../../../src/operator/survey/drift.js'
 import { type Finding, splitRemedy } from '../../../src/operator/survey/findings.js'
 import type { Row, Verdict } from '../../../src/operator/survey/verdict.js'

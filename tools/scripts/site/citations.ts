@@ -1,5 +1,5 @@
 /** Finds the clauses and premises that a source file cites, so that its listing can link to their definitions. */
-import { readProjectFile } from '../../../oracle/runners/project.js'
+import { readProjectFile } from '../../../src/host/node/project.js'
 import { readClauses } from '../../cli/clauses/clause-files.js'
 import { RULES, targetsOf } from '../pages/references.js'
 

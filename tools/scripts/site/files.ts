@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import type { DecorationItem } from 'shiki'
 import { bundledLanguages, codeToHtml } from 'shiki'
 import { escapeText } from '../../../simulation/reports/markup.js'
-import { makeDirectorySync } from '../../../oracle/runners/make-directory.js'
+import { makeDirectorySync } from '../../../src/host/node/make-directory.js'
 import { declarationsIn } from '../../build/declarations.js'
 import { citationsIn } from './citations.js'
 

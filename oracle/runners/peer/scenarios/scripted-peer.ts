@@ -1,7 +1,7 @@
 /** The durable state of a scripted peer. Scenarios derive the peer's messages from this state. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { makeDirectorySync } from '../../make-directory.js'
+import { makeDirectorySync } from '../../../../src/host/node/make-directory.js'
 import type { ServerId } from '../../../../src/core/configuration.js'
 import type { Entry } from '../../../../src/core/message.js'
 import type { Summary } from '../../../../src/core/summary.js'

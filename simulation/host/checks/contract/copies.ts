@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { showError } from '../../../../src/service/configuration/error.js'
+import { showError } from '../../../../src/text/configuration-error.js'
 import { readStartConfiguration } from '../../../../src/shell/read-configuration.js'
 import type { Host } from '../../../../src/host/host.js'
 import { openServerData } from '../../../../src/shell/server-data.js'

@@ -1,6 +1,6 @@
 /** Finds what a client keeps although its application has stopped using it. */
 import type { Client } from '../../../../src/client/api/index.js'
-import * as SortedMaps from '../../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../../src/collections/sorted-map.js'
 import { usageOf } from '../../../../src/service/watch.js'
 import type { Server } from '../../ensemble/server.js'
 

@@ -4,7 +4,7 @@ import * as Zxids from '../../../../src/core/zxid.js'
 import { apply } from '../../../../src/service/apply.js'
 import * as Databases from '../../../../src/service/database.js'
 import type { SessionId } from '../../../../src/service/session.js'
-import * as SortedMaps from '../../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../../src/collections/sorted-map.js'
 import * as Trees from '../../../../src/service/tree.js'
 import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 

@@ -2,7 +2,7 @@
  * `Cache.events`: the differences between the view and what one consumer has received. It stores no events, only the
  * consumer's last node per changed path, so a slow consumer costs at most one old copy of the view.
  */
-import { TextMap } from '../../../text/text-map.js'
+import { TextMap } from '../../../collections/text-map.js'
 import { ZooKeeperError } from '../../error.js'
 import type { ApplicationSession } from '../application-session.js'
 import type { CachedNode, CacheEvent } from '../client.js'

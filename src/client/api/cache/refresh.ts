@@ -5,7 +5,7 @@
  */
 import { errorCode } from '../../../service/error.js'
 import type { MultiReadResult } from '../../../service/response.js'
-import { TextSet } from '../../../text/text-map.js'
+import { TextSet } from '../../../collections/text-map.js'
 import type { Variant } from '../../../wire/jute.js'
 import { ZooKeeperError } from '../../error.js'
 import type { CachedNode } from '../client.js'

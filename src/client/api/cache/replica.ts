@@ -3,7 +3,7 @@
  * the nodes that had an event before it began, so it ends even while other clients keep writing.
  */
 import { errorCode } from '../../../service/error.js'
-import { TextSet } from '../../../text/text-map.js'
+import { TextSet } from '../../../collections/text-map.js'
 import { watcherType } from '../../../service/watcher-type.js'
 import { toServer } from '../../connect-string.js'
 import { ZooKeeperError } from '../../error.js'

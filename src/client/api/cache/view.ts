@@ -1,6 +1,6 @@
 /** The nodes of a cache. Invariant: the parent of each node, except that of the root, is in the view too. */
 import { nameOf, watchedParentOf } from '../../../service/path.js'
-import { TextMap, TextSet } from '../../../text/text-map.js'
+import { TextMap, TextSet } from '../../../collections/text-map.js'
 import type { CachedNode } from '../client.js'
 import type { Stat } from '../stat.js'
 

@@ -1,7 +1,7 @@
 /** The part of the migration that takes the edited settings of the folders into settings.cfg. Pure. */
 import path from 'node:path'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
-import type { Entry } from '../../../service/configuration/properties.js'
+import type { Entry } from '../../../text/properties.js'
 import { type Contents, textIn } from '../contents.js'
 import { FILES, serverFileOf } from '../layout.js'
 import type { Folder } from './members.js'

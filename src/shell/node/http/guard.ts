@@ -5,7 +5,7 @@
  */
 import { hostname } from 'node:os'
 import { isIP } from 'node:net'
-import { isLoopbackHost, isSameHost, splitHost } from '../../../service/configuration/host.js'
+import { isLoopbackHost, isSameHost, splitHost } from '../../../addresses/host-port.js'
 import { plainIp } from '../../../transport/listener.js'
 
 /**

@@ -6,7 +6,7 @@ import { getHeapStatistics } from 'node:v8'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { authenticate, withSuper } from '../../../service/authentication.js'
 import { metricsText, type ScrapeData } from '../../../admin/prometheus.js'
-import type { Address } from '../../../service/configuration/host.js'
+import type { Address } from '../../../addresses/host-port.js'
 import {
   type CounterSample,
   type Rates,

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { connect, type SecureContext } from 'node:tls'
 import type { Transport } from '../../../host/transport.js'
-import { canonicalHost } from '../../../service/configuration/host.js'
+import { canonicalHost } from '../../../addresses/host-port.js'
 import { dialOptions } from '../network.js'
 import { isValidForHost } from './names.js'
 

@@ -1,7 +1,7 @@
 /** Reads a test server's quorum and election addresses from its zoo.cfg. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Address } from '../../../../src/service/configuration/host.js'
+import type { Address } from '../../../../src/addresses/host-port.js'
 import type { ServerProcess } from '../../../support/server-process.js'
 
 export interface Ports {

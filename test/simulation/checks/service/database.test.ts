@@ -6,7 +6,7 @@ import { ZERO } from '../../../../src/core/zxid.js'
 import * as server from '../../../../src/server/server.js'
 import type { Database } from '../../../../src/service/database.js'
 import { empty } from '../../../../src/service/database.js'
-import * as SortedMaps from '../../../../src/service/sorted-map.js'
+import * as SortedMaps from '../../../../src/collections/sorted-map.js'
 
 /** Runs one server that starts from the database, and returns each violation as `id: message`. */
 const violationsWith = (database: Database): readonly string[] => {

@@ -8,8 +8,8 @@ import { isChange, makeScreen, renderChange, renderTable } from '../../../../too
 import type { Status } from '../../../../tools/cli/start/status.js'
 import { firstSample, nextSample } from '../../../../tools/cli/start/status.js'
 import { parse } from '../../../../src/configuration/zoo-cfg.js'
-import { replaceFile } from '../../../../oracle/runners/launcher/directory.js'
-import { connectString, loopbackSpecs } from '../../../../oracle/runners/launcher/plan.js'
+import { replaceFile } from '../../../../src/launcher/node/directory.js'
+import { connectString, loopbackSpecs } from '../../../../src/launcher/plan.js'
 import { temporaryDirectory } from '../../../support/ensemble.js'
 
 describe('planEnsemble', () => {

@@ -1,6 +1,6 @@
 /** Tests which parts of a source listing become links. test/browser/site.test.ts follows them in the built site. */
 import { expect, it } from 'vitest'
-import { readProjectFile } from '../../../../oracle/runners/project.js'
+import { readProjectFile } from '../../../../src/host/node/project.js'
 import { premises } from '../../../../src/core/rules.js'
 import { RULES } from '../../../../tools/scripts/pages/references.js'
 import { citationsIn } from '../../../../tools/scripts/site/citations.js'
