@@ -8,7 +8,7 @@
 import type { Schedule } from '../../simulation/checks/schedule.js'
 import type { BoundaryCounts } from '../../simulation/fuzzing/fuzz.js'
 import type { ServerId } from '../../src/core/configuration.js'
-import type { NodeRun } from './run.js'
+import type { NodeRun } from './run-nodes.js'
 
 /** The boundary before the server's `write`-th record, counted from the beginning of the command with this index. */
 interface Boundary {

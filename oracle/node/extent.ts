@@ -4,7 +4,7 @@ import { messageFaults } from '../../simulation/schedules/node-steps.js'
 import { nodeFaults } from '../../simulation/schedules/nodes.js'
 import { faultOf } from '../../simulation/world/faults.js'
 import { CLAIMS, DEFINITIONS } from './properties.js'
-import type { NodeRun } from './run.js'
+import type { NodeRun } from './run-nodes.js'
 
 /** No schedule of nodes has these faults. */
 const BEYOND_REACH = ['lost disks', 'clock drift', 'changes of membership']

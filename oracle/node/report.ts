@@ -9,7 +9,7 @@ import { firstLine, showItem } from '../../simulation/world/reports/narrative.js
 import type { Entry } from './ensemble.js'
 import { Narrator, showJson } from './narrator.js'
 import { valuesIn } from './properties.js'
-import type { NodeRun } from './run.js'
+import type { NodeRun } from './run-nodes.js'
 import { storyOf } from './story.js'
 import { traceOf } from './trace.js'
 

@@ -1,7 +1,7 @@
 /** The search of `zab fuzz`: runs a campaign until a schedule fails or the budget ends, and shrinks the failure. */
 import type { CampaignCoverage, Progress, Shard } from './campaign.js'
-import type { HostRun } from '../host/run.js'
-import { runHostSchedule } from '../host/run.js'
+import type { HostRun } from '../host/run-schedule.js'
+import { runHostSchedule } from '../host/run-schedule.js'
 import type { HostSchedule } from '../host/schedule/schedule.js'
 import { simplerHostSchedules } from '../schedules/host.js'
 import { shrink } from '../schedules/shrink.js'

@@ -5,7 +5,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
 import type { Run } from '../checks/schedule.js'
-import type { HostRun } from '../host/run.js'
+import type { HostRun } from '../host/run-schedule.js'
 import type { CaseRunner, FinishedCase } from './case-runner.js'
 import type { Case } from './cases.js'
 import type { Search } from './fuzz.js'

@@ -5,7 +5,7 @@ import { ROOT } from '../support/server-process.js'
 import { CAMPAIGNS, claims, filesOf, groupOf, groups, SHORT_INTEROP, testFiles, withFullRun } from './groups.js'
 import type { Prerequisite } from './prerequisites.js'
 import { capability, debian } from './prerequisites.js'
-import { exitCodeOf, runGroup } from './run.js'
+import { exitCodeOf, runGroup } from './run-group.js'
 
 describe('the table of test groups', () => {
   it('has only path prefixes that match a test file', () => {

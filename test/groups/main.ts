@@ -5,8 +5,8 @@ import { EXIT } from '../../tools/cli/exit-code.js'
 import { inColumns } from '../../simulation/reports/columns.js'
 import { groups, withFullRun } from './groups.js'
 import { installCommands } from './prerequisites.js'
-import type { Outcome } from './run.js'
-import { exitCodeOf, missingFor, runGroup } from './run.js'
+import type { Outcome } from './run-group.js'
+import { exitCodeOf, missingFor, runGroup } from './run-group.js'
 
 const EXIT_INTERRUPTED = 130
 

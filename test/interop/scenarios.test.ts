@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { ScenarioResult, Selection } from '../../oracle/runners/peer/scenarios/run.js'
-import { runGenerated, runScenario, runScenarios } from '../../oracle/runners/peer/scenarios/run.js'
+import type { ScenarioResult, Selection } from '../../oracle/runners/peer/scenarios/run-scenarios.js'
+import { runGenerated, runScenario, runScenarios } from '../../oracle/runners/peer/scenarios/run-scenarios.js'
 import { scenarioNames } from '../../oracle/runners/peer/scenarios/scenarios.js'
 import type { Bug } from '../../simulation/museum/bug.js'
 import { catalogue } from '../../simulation/museum/catalogue.js'

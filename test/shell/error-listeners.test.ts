@@ -71,7 +71,7 @@ const TABLE: Readonly<Record<string, Entry>> = {
     makers: 2,
     listens: [/network\.dial\(address,[\s\S]{0,600}socket\.on\('error'/],
   },
-  'src/shell/node/run.ts': { makers: 1, listens: [/process\.stdin\.once\('error'/, /surviveBrokenStreams\(\)/] },
+  'src/shell/node/lifecycle.ts': { makers: 1, listens: [/process\.stdin\.once\('error'/, /surviveBrokenStreams\(\)/] },
   'src/storage/node/lock-directory.ts': {
     makers: 3,
     listens: [

@@ -5,7 +5,7 @@ import { showMachine } from './machine.js'
 import { type Samples, summarize } from './metric.js'
 import type { Phase } from './options.js'
 import { cachedLeavesOf, idleSessionsOf, steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
-import type { BenchReport } from './run.js'
+import type { BenchReport } from './rounds.js'
 import { renderMarkdown, renderText } from './table.js'
 import { pluralize, showCount } from '../../src/text/quantities.js'
 

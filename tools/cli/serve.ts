@@ -9,7 +9,7 @@ import { environmentScriptsIn } from './environment-scripts.js'
 import { healthSocketOf } from '../../src/shell/node/health-socket.js'
 import { nodeHost } from '../../src/shell/node/host.js'
 import { codeOf } from '../../src/host/runtime/problem.js'
-import { runServer } from '../../src/shell/node/run.js'
+import { runServer } from '../../src/shell/node/lifecycle.js'
 import { enterImage } from './enter-image.js'
 
 /** Prepares the container, and then runs the server. Resolves to the exit code. */

@@ -1,7 +1,7 @@
 /** The input and the result of a peer test. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { CheckResult } from '../../report/results.js'
-import type { ScenarioResult, Selection } from './scenarios/run.js'
+import type { ScenarioResult, Selection } from './scenarios/run-scenarios.js'
 import type { TimedMove } from './walk.js'
 
 /** The parts of the test to run. */

@@ -1,6 +1,6 @@
 /** A failed assertion must end a simulated run with its own verdict. */
 import { expect, it } from 'vitest'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { assert } from '../../../src/host/runtime/assert.js'
 

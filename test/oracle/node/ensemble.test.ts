@@ -6,7 +6,7 @@ import { crash, isolate, request, restart } from '../../../simulation/schedules/
 import { sample } from '../../../simulation/schedules/combinators.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeNodeCampaign } from '../../../oracle/node/campaign.js'
-import { runNodes } from '../../../oracle/node/run.js'
+import { runNodes } from '../../../oracle/node/run-nodes.js'
 import type { NodeAction, Nodes } from '../../../oracle/node/protocol.js'
 import { isNodeCommand, nodeFaults, nodeSchedules } from '../../../simulation/schedules/nodes.js'
 import type { Stage } from '../../../simulation/schedules/stages.js'

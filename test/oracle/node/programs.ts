@@ -2,8 +2,8 @@
 import { right } from 'fp-ts/lib/Either.js'
 import { expect } from 'vitest'
 import type { NodeAction, NodeEvent, Nodes } from '../../../oracle/node/protocol.js'
-import type { NodeRun } from '../../../oracle/node/run.js'
-import { runNodes } from '../../../oracle/node/run.js'
+import type { NodeRun } from '../../../oracle/node/run-nodes.js'
+import { runNodes } from '../../../oracle/node/run-nodes.js'
 import { STAGE } from '../../../simulation/schedules/stages.js'
 import type { Command } from '../../../simulation/world/command.js'
 

@@ -1,7 +1,7 @@
 /** Shows the check of background tasks a server that gives up on each task, and the same faults on a correct one. */
 import { describe, expect, it } from 'vitest'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule/schedule.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import { wait, write } from './commands.js'

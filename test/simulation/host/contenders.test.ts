@@ -4,7 +4,7 @@
  * @module-tag gate
  */
 import { afterEach, expect, it, vi } from 'vitest'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import { hostProbes } from '../../../simulation/host/ensemble/run-log.js'
 import type { Lock } from '../../../src/client/api/client.js'
 import { SessionClient } from '../../../src/client/api/session-client.js'

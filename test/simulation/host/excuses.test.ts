@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { damageFiles, isSetAside, isTemporary } from '../../../simulation/host/ensemble/damage.js'
 import { ZOO_CFG } from '../../../simulation/host/ensemble/installation.js'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule/schedule.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { ioFailure, temporaryOf } from '../../../src/storage/file-operations.js'

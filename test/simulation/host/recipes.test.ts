@@ -4,7 +4,7 @@
  * @module-tag gate
  */
 import { afterEach, expect, it, vi } from 'vitest'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import { RECIPES, type Recipe } from '../../../simulation/host/schedule/schedule.js'
 import { AbortListeners } from '../../../src/client/api/abort-listeners.js'
 import { View } from '../../../src/client/api/cache/view.js'

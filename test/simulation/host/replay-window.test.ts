@@ -1,6 +1,6 @@
 /** With a small replay window, recovery applies most of the log before the server starts (RECV-10). */
 import { expect, it } from 'vitest'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule/schedule.js'
 import { equals, ZERO } from '../../../src/core/zxid.js'
 import { check, start, wait, write } from './commands.js'

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { raisesFloors, votesWhileOutdated } from '../../../simulation/bugs/server-patches.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { HostCommand } from '../../../simulation/host/schedule/schedule.js'
 import { samples } from '../../../simulation/schedules/combinators.js'
 import { hostSchedules } from '../../../simulation/schedules/host.js'

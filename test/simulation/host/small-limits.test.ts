@@ -1,6 +1,6 @@
 /** Small limits make a small workload take the paths of a large one. */
 import { describe, expect, it } from 'vitest'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { HostSchedule } from '../../../simulation/host/schedule/schedule.js'
 import { hostSchedule } from '../../../simulation/host/schedule/codec.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'

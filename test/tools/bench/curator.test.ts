@@ -1,7 +1,7 @@
 /** Runs the benchmark's comparison with Curator, which needs the programs of the interop group. */
 import { expect, it } from 'vitest'
 import { buildCuratorHolder } from '../../../tools/bench/cache/curator.js'
-import { runBench } from '../../../tools/bench/run.js'
+import { runBench } from '../../../tools/bench/rounds.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { shortBench, zabContender } from './support.js'
 

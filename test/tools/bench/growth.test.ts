@@ -10,7 +10,7 @@ import * as core from '../../../src/core/index.js'
 import { opcode } from '../../../src/wire/client.js'
 import type { Sample } from '../../../tools/bench/growth/growth.js'
 import { problemsOf } from '../../../tools/bench/growth/render.js'
-import { judgeRow } from '../../../tools/bench/growth/run.js'
+import { judgeRow } from '../../../tools/bench/growth/measure-rows.js'
 import { SUITES } from '../../../tools/bench/growth/suites.js'
 import { commandGroups } from '../../../tools/cli/command-groups.js'
 

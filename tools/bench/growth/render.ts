@@ -5,8 +5,8 @@ import type { Machine } from '../machine.js'
 import { showMachine } from '../machine.js'
 import type { Growth } from './growth.js'
 import { MAX_GROWTH } from './growth.js'
-import type { GrowthReport, Outcome } from './run.js'
-import { titleOf } from './run.js'
+import type { GrowthReport, Outcome } from './measure-rows.js'
+import { titleOf } from './measure-rows.js'
 
 const LEGEND = 'Each resource has its cost at the usual size, and its growth at ten times that size.'
 

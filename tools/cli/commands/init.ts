@@ -4,7 +4,7 @@ import type { AddCommand } from '../command.js'
 import { withExample } from '../command.js'
 import { EXIT } from '../exit-code.js'
 import { printText, reportUsageError } from '../output.js'
-import type { InitOptions } from '../init/run.js'
+import type { InitOptions } from '../init/init.js'
 
 interface Flags extends Omit<InitOptions, 'out' | 'isForSystemd'> {
   readonly outDir: string
@@ -33,7 +33,7 @@ export const addInit: AddCommand = (program, finish) => {
 
 /** Converts the flags to options, generates the files and prints the result. Returns the exit code. */
 const runInit = async (flags: Flags): Promise<number> => {
-  const { init } = await import('../init/run.js')
+  const { init } = await import('../init/init.js')
   const done = await init({ ...flags, out: path.resolve(flags.outDir), isForSystemd: flags.systemd })
   if (done._tag === 'Left') return reportUsageError(done.left.message)
   const { facts, notes = [], text, warning } = done.right

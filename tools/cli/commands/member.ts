@@ -11,7 +11,7 @@ import { parseId } from '../../../src/membership/server-line.js'
 import { type HostEntry, parseHostEntry, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
 import { withClientFile } from '../client/credentials.js'
 import { type AddCommand, withExample } from '../command.js'
-import type { MemberFlags } from '../member/run.js'
+import type { MemberFlags } from '../member/change.js'
 
 interface AddFlags extends MemberFlags {
   readonly observer?: true
@@ -26,7 +26,7 @@ export const addMember: AddCommand = (program, finish) => {
     .description('Add, replace or remove a server of an ensemble from zab init. Repeat an interrupted command.')
   const withFlags = (command: Command): Command => withClientFile(command).option('--json', 'print the result as JSON')
   const run = async (change: Change, flags: MemberFlags): Promise<void> =>
-    finish(await (await import('../member/run.js')).runChange(change, flags))
+    finish(await (await import('../member/change.js')).runChange(change, flags))
   const add = member
     .command('add')
     .description('Add a server, or replace one')

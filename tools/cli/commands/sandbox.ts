@@ -5,7 +5,7 @@ import { MAX_LIMIT_TICKS } from '../../../simulation/testing/servers.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, listOf, withExample } from '../command.js'
 import { durationOption } from '../duration.js'
-import type { SandboxFlags } from '../sandbox/run.js'
+import type { SandboxFlags } from '../sandbox/run-sandbox.js'
 
 const MAX_SERVERS = 31
 /** Leaves a port for each further server. */
@@ -51,7 +51,7 @@ export const addSandbox: AddCommand = (program, finish) => {
     .addOption(durationOption('--timeout', 'limit per run; print the report and exit with 3'))
     .option('--json', 'print the addresses as one line of JSON')
     .action(async (words: readonly string[], flags: SandboxFlags) => {
-      const { runSandbox } = await import('../sandbox/run.js')
+      const { runSandbox } = await import('../sandbox/run-sandbox.js')
       finish(await runSandbox(flags, words))
     })
   withExample(command, 'zab sandbox --chaos --runs 10 --timeout 5m -- pytest')

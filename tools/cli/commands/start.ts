@@ -41,7 +41,7 @@ const port = integerBetween(1, 65_535)
  * Runs the ensemble until a signal stops it, and returns the exit code. Each server is a `zab server` child process.
  */
 const start = async (flags: Flags): Promise<number> => {
-  const { runEnsemble } = await import('../start/run.js')
+  const { runEnsemble } = await import('../start/run-ensemble.js')
   const { makeScreen } = await import('../start/screen.js')
   const stop = stopOnSignal()
   const isTerminal = process.stdout.isTTY && !flags.json

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { PORTS } from '../../../../simulation/host/ensemble/installation.js'
 import type { HostPatch } from '../../../../simulation/host/ensemble/server.js'
-import { runHostSchedule } from '../../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../../simulation/host/run-schedule.js'
 import type { HostSchedule } from '../../../../simulation/host/schedule/schedule.js'
 import { secret } from '../../../../src/service/secret.js'
 import { start, stop } from '../commands.js'

@@ -1,7 +1,7 @@
 /** Shows each check of a whole server's limits and counts a bug that it must report, in a run that holds without it. */
 import { expect, it } from 'vitest'
 import type { HostPatch } from '../../../../simulation/host/ensemble/server.js'
-import { runHostSchedule } from '../../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../../simulation/host/run-schedule.js'
 import type { HostCommand, HostSchedule } from '../../../../simulation/host/schedule/schedule.js'
 import { limitsFor } from '../../../../src/configuration/limits.js'
 import { check, start, stop, wait, write } from '../commands.js'

@@ -1,6 +1,6 @@
 /** A report of a wrong state machine names the znode, the field and both values, wherever the contract checks it. */
 import { expect, it } from 'vitest'
-import { runHostSchedule } from '../../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../../simulation/host/run-schedule.js'
 import type { HostSchedule } from '../../../../simulation/host/schedule/schedule.js'
 import type { HostPatch } from '../../../../simulation/host/ensemble/server.js'
 import { zxid } from '../../../../src/core/zxid.js'

@@ -1,7 +1,7 @@
 /** Replays schedules in which fuzzing found bugs that are now fixed, in the servers or in the checks. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { runHostSchedule } from '../../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../../simulation/host/run-schedule.js'
 import { failureOf } from '../../../../tools/cli/fuzz/diagnose.js'
 import { subjectOf } from '../../../../simulation/fuzzing/subject.js'
 import { unpackToken } from '../../../../tools/cli/fuzz/token.js'

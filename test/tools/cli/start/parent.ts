@@ -1,6 +1,6 @@
 /** Runs `zab start` with one fake server, so that a test can kill the parent process. */
 import { fileURLToPath } from 'node:url'
-import { runEnsemble } from '../../../../tools/cli/start/run.js'
+import { runEnsemble } from '../../../../tools/cli/start/run-ensemble.js'
 import { makeScreen } from '../../../../tools/cli/start/screen.js'
 import { freeRange } from '../../../support/ports.js'
 

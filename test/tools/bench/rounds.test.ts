@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { BenchOptions, Contender } from '../../../tools/bench/options.js'
 import { PHASES } from '../../../tools/bench/options.js'
-import { runBench } from '../../../tools/bench/run.js'
+import { runBench } from '../../../tools/bench/rounds.js'
 import { zabContender, shortBench } from './support.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 

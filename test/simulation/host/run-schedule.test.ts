@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { assumesLongTimeouts } from '../../../simulation/bugs/session-patches.js'
 import { PORTS } from '../../../simulation/host/ensemble/installation.js'
-import { runHostSchedule } from '../../../simulation/host/run.js'
+import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { Damage, HostCommand, HostSchedule } from '../../../simulation/host/schedule/schedule.js'
 import { faultsIn } from '../../../simulation/host/schedule/faults.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'

@@ -1,8 +1,8 @@
 /** The peer test: tests a live server with scripted scenarios and random faults, and shrinks the failures. */
 import type { CheckResult } from '../../report/results.js'
 import { all, inconclusive } from '../../verdict.js'
-import type { ScenarioSummary } from './scenarios/run.js'
-import { runGenerated, runScenarios, showSelection } from './scenarios/run.js'
+import type { ScenarioSummary } from './scenarios/run-scenarios.js'
+import { runGenerated, runScenarios, showSelection } from './scenarios/run-scenarios.js'
 import { scenarioNames } from './scenarios/scenarios.js'
 import { SUBJECT } from './scenarios/harness.js'
 import { runWithFaults } from './fault-run.js'
