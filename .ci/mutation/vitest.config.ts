@@ -33,7 +33,10 @@ const folder = process.env['ZAB_MUTATED_FOLDER'] ?? 'core'
 
 /** The tests in other folders that are the only quick ones for a part of a folder, such as a restore through its command. */
 const ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
-  configuration: ['test/shell/{listen-addresses,open-peer-ports}.test.ts', 'test/storage/server-lines-writer.test.ts'],
+  configuration: [
+    'test/shell/{listen-addresses,open-peer-ports}.test.ts',
+    'test/storage/settings/server-lines-writer.test.ts',
+  ],
   host: ['test/shell/host.test.ts'],
   operator: ['test/tools/cli/backup/{incomplete,restore}.test.ts', 'test/tools/cli/init/init.test.ts'],
   shell: ['test/simulation/host/{lifecycle,server-lines}.test.ts'],

@@ -14,7 +14,7 @@ import type { Parsed } from '../configuration/zoo-cfg.js'
 import type { FileSystem } from '../host/file-system.js'
 import type { ConfigurationError } from '../text/configuration-error.js'
 import { renderProperty } from '../text/properties.js'
-import { VERSION_DIRECTORY } from '../storage/names.js'
+import { VERSION_DIRECTORY } from '../storage/files/names.js'
 
 /** Returns an error for each directory that has no data, while another reading of its name has. */
 export const misreadDirectories = async (

@@ -3,14 +3,14 @@ import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { exitCode } from '../configuration/limits.js'
 import { isAlone, isReconfigurable } from '../configuration/membership.js'
 import type { StartConfiguration } from '../configuration/start-configuration.js'
-import { writeMissingMyId } from '../storage/my-id-writer.js'
+import { writeMissingMyId } from '../storage/settings/my-id-writer.js'
 import type { Host } from '../host/host.js'
 import { type Log, logAtLevel } from '../host/runtime/log.js'
 import { showStorageError, type StorageError, toStorageError } from '../storage/error.js'
-import { deliverCommitted, type StartState } from '../storage/recovery.js'
-import { refusesMembers } from '../storage/recovery-cases.js'
+import { deliverCommitted, type StartState } from '../storage/recovery/recovery.js'
+import { refusesMembers } from '../storage/recovery/recovery-cases.js'
 import { openStorage, type Storage, type StorageEvents, type StorageOptions } from '../storage/storage.js'
-import type { Superblock } from '../storage/superblock.js'
+import type { Superblock } from '../storage/superblock/superblock.js'
 
 /**
  * The storage of a server, and the state that the server starts with. No object may keep this value after the start,

@@ -9,10 +9,10 @@ import { type Database, draftOf, finish, withConfigurationText, withLastProcesse
 import { ID_PATH } from '../service/path.js'
 import { keys } from '../collections/sorted-map.js'
 import { find } from '../service/tree.js'
-import { writeEpoch } from './epoch-files.js'
-import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName } from './names.js'
-import { renameToSnapshot, type SnapshotDirectory, writeSnapshot } from './snapshots.js'
-import { BLANK, type Superblock, SuperblockWriter } from './superblock.js'
+import { writeEpoch } from './superblock/epoch-files.js'
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, fileName } from './files/names.js'
+import { renameToSnapshot, type SnapshotDirectory, writeSnapshot } from './snapshots/snapshots.js'
+import { BLANK, type Superblock, SuperblockWriter } from './superblock/superblock.js'
 
 /**
  * Returns the state of the new ensemble. It has no sessions and no ephemeral znodes, because a client may have released

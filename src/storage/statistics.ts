@@ -1,10 +1,10 @@
 /** Storage statistics. The `srst` command resets the measurements but not the counters. */
 import * as path from 'node:path'
 import { Meter, MILLISECONDS } from '../admin/meter.js'
-import type { DataDirectory } from './file-operations.js'
-import type { LogDirectory } from './logs.js'
-import { filesOf, type NamedFile } from './names.js'
-import { listSnapshots } from './snapshots.js'
+import type { DataDirectory } from './files/file-operations.js'
+import type { LogDirectory } from './log/logs.js'
+import { filesOf, type NamedFile } from './files/names.js'
+import { listSnapshots } from './snapshots/snapshots.js'
 
 export class StorageStatistics {
   /** The number of log records persisted. */

@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { expect } from 'vitest'
 import type { Socket } from '../../src/host/socket.js'
 import { codeOf } from '../../src/host/runtime/problem.js'
-import { replaceFile } from '../../src/storage/file-operations.js'
+import { replaceFile } from '../../src/storage/files/file-operations.js'
 import { connect, describeContract, outcomeOf, settle, UNBUFFERED_BYTES, unexpected } from './contract.js'
 
 const expectIoError = (operation: Promise<unknown>, code: string) =>

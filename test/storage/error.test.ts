@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { zxid } from '../../src/core/zxid.js'
 import { isDamage, remedyFor, type StorageError, StorageFailure, toStorageError } from '../../src/storage/error.js'
-import { ioFailure } from '../../src/storage/file-operations.js'
+import { ioFailure } from '../../src/storage/files/file-operations.js'
 import { messageWith, type Value } from '../support/messages.js'
 
 const [path, reason] = ['data/file', 'cause']

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
-import { snapshotChunks } from '../../src/storage/snapshots.js'
+import { snapshotChunks } from '../../src/storage/snapshots/snapshots.js'
 import { messageWith } from '../support/messages.js'
 import type { Opened } from './support/harness.js'
 import type { LoggedLine } from './support/harness.js'

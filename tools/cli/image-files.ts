@@ -20,8 +20,8 @@ import { mountPoints } from '../../src/host/node/procfs.js'
 import { readTextSync } from '../../src/host/node/small-file.js'
 import { orThrow } from '../../src/host/small-file.js'
 import { showStorageError, toStorageError } from '../../src/storage/error.js'
-import { replaceFile } from '../../src/storage/file-operations.js'
-import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/names.js'
+import { replaceFile } from '../../src/storage/files/file-operations.js'
+import { SUPERBLOCK, VERSION_DIRECTORY } from '../../src/storage/files/names.js'
 import { nodeFileSystem } from '../../src/storage/node/file-system.js'
 
 /** Creates the files that do not exist yet, but never a `named` zoo.cfg. Returns the path of zoo.cfg, or the errors. */

@@ -14,7 +14,7 @@ import { configurationFrom } from '../../../src/membership/configuration-text.js
 import * as Trees from '../../../src/service/tree.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import type { FileSystem } from '../../../src/host/file-system.js'
-import { contentEnd, readSnapshot } from '../../../src/storage/snapshots.js'
+import { contentEnd, readSnapshot } from '../../../src/storage/snapshots/snapshots.js'
 import type { ReplayedState } from '../../directories/differences.js'
 import { endOf } from '../../directories/lineage.js'
 import type { ReplayStart, ReplayResult } from '../../directories/replay.js'

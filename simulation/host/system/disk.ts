@@ -6,7 +6,7 @@
  */
 import * as path from 'node:path'
 import type { File, FileSystem, OpenMode } from '../../../src/host/file-system.js'
-import { ioFailure, withDurableWrites } from '../../../src/storage/file-operations.js'
+import { ioFailure, withDurableWrites } from '../../../src/storage/files/file-operations.js'
 import { makeRandom, pick } from '../../world/random.js'
 
 type Content = Uint8Array

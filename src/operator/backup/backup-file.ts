@@ -10,12 +10,12 @@ import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Zxid } from '../../core/zxid.js'
 import * as Zxids from '../../core/zxid.js'
 import type { Database } from '../../service/database.js'
-import { compressionOf } from '../../storage/compression.js'
+import { compressionOf } from '../../storage/snapshots/compression.js'
 import { StorageFailure } from '../../storage/error.js'
-import { withFile } from '../../storage/file-operations.js'
+import { withFile } from '../../storage/files/file-operations.js'
 import { diskOf, type ReadingHost } from '../../storage/inspection/disk.js'
 import { readOnlyFiles } from '../../storage/inspection/read-only.js'
-import { exactPointOf, readSnapshot, type SnapshotDirectory } from '../../storage/snapshots.js'
+import { exactPointOf, readSnapshot, type SnapshotDirectory } from '../../storage/snapshots/snapshots.js'
 
 export interface Backup {
   readonly database: Database

@@ -4,7 +4,7 @@
  */
 import path from 'node:path'
 import type { FileSystem } from '../../host/file-system.js'
-import { removeDurably, writeSynced } from '../../storage/file-operations.js'
+import { removeDurably, writeSynced } from '../../storage/files/file-operations.js'
 import type { Replacement } from './next-step.js'
 
 const nameOf = ({ old, successor }: Replacement): string => `replacing-${old}-by-${successor}`

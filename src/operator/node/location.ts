@@ -11,9 +11,9 @@ import { parseForInspection } from '../../../src/configuration/zoo-cfg.js'
 import { type ResolvedSettings, resolveSettings } from '../../../src/configuration/start-configuration.js'
 import { readTextSync } from '../../../src/host/node/small-file.js'
 import { orThrow } from '../../../src/host/small-file.js'
-import type { RecoveryOptions } from '../../../src/storage/recovery-facts.js'
+import type { RecoveryOptions } from '../../storage/recovery/recovery-facts.js'
 import type { ServerDirectories } from '../../../src/storage/inspection/disk.js'
-import { VERSION_DIRECTORY } from '../../../src/storage/names.js'
+import { VERSION_DIRECTORY } from '../../storage/files/names.js'
 import { decodeMyId } from '../../../src/wire/number-file.js'
 
 export interface Location extends ServerDirectories {

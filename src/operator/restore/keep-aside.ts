@@ -2,9 +2,9 @@
 import * as path from 'node:path'
 import type { Files } from '../../host/host.js'
 import { epochInId, isRestored } from '../../server/peers/identity.js'
-import { removeDurably, replaceFile } from '../../storage/file-operations.js'
-import { INITIALIZE, SUPERBLOCK } from '../../storage/names.js'
-import { BLANK, encodeSuperblock } from '../../storage/superblock.js'
+import { removeDurably, replaceFile } from '../../storage/files/file-operations.js'
+import { INITIALIZE, SUPERBLOCK } from '../../storage/files/names.js'
+import { BLANK, encodeSuperblock } from '../../storage/superblock/superblock.js'
 import { UNFINISHED_RESTORE } from '../backup/read-directory.js'
 import { type OldData, versionIn } from './old-data.js'
 

@@ -8,7 +8,7 @@ import type { StartConfiguration } from '../../configuration/start-configuration
 import type { Files } from '../../host/host.js'
 import { orThrow, readBytes } from '../../host/small-file.js'
 import type { ConfigurationError } from '../../text/configuration-error.js'
-import { replaceFile, withFile } from '../../storage/file-operations.js'
+import { replaceFile, withFile } from '../../storage/files/file-operations.js'
 
 /** Reads a zoo.cfg as the server does at its start. */
 export type ReadConfiguration = (

@@ -7,7 +7,7 @@
 import type { Limits } from '../../configuration/limits.js'
 import type { ReadableFile } from '../../host/file-system.js'
 import { isDamage } from '../error.js'
-import { endOfContent, scanLog } from '../log-reader.js'
+import { endOfContent, scanLog } from '../log/log-reader.js'
 import { LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD, type LogScan, scanRecord } from '../../wire/log.js'
 import type { Disk } from './disk.js'
 

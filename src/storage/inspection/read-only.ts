@@ -6,7 +6,7 @@
  */
 import * as path from 'node:path'
 import type { File, FileSystem } from '../../host/file-system.js'
-import { ioFailure } from '../file-operations.js'
+import { ioFailure } from '../files/file-operations.js'
 import type { Disk } from './disk.js'
 
 /** A change that the overlay recorded instead of applying it to the disk. */

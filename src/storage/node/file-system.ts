@@ -8,7 +8,7 @@ import { limits } from '../../configuration/limits.js'
 import { codeOf, problemOf } from '../../host/runtime/problem.js'
 import type { File, FileStatus, FileSystem, OpenMode, ReadableFile } from '../../host/file-system.js'
 import type { Files } from '../../host/host.js'
-import { ioFailure, withDurableWrites, withFile } from '../file-operations.js'
+import { ioFailure, withDurableWrites, withFile } from '../files/file-operations.js'
 
 /**
  * New files are private to the server's user. Snapshots and logs contain ACL-protected data and session ids, from which

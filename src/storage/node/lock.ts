@@ -24,7 +24,7 @@ import {
   releaseOwnership,
   takeOwnership,
 } from './lock-generations.js'
-import { LOCK } from '../names.js'
+import { LOCK } from '../files/names.js'
 
 /** Returns why the owner of a lock is not a ready server, or undefined if it is one. */
 export type Unreadiness = () => string | undefined

@@ -3,7 +3,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, 
 import { join } from 'node:path'
 import { zooCfgFile } from '../../../src/launcher/node/directory.js'
 import { type Client, operation } from '../../../src/client/node/index.js'
-import { filesOf, SUPERBLOCK, VERSION_DIRECTORY } from '../../../src/storage/names.js'
+import { filesOf, SUPERBLOCK, VERSION_DIRECTORY } from '../../../src/storage/files/names.js'
 import { LOG_HEADER_SIZE, LOG_RECORD_OVERHEAD } from '../../../src/wire/log.js'
 import type { ServerProcess } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'

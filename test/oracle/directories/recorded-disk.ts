@@ -3,7 +3,7 @@ import * as path from 'node:path'
 import type { Disk } from '../../../src/storage/inspection/disk.js'
 import type { File, FileSystem } from '../../../src/host/file-system.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
-import { ioFailure } from '../../../src/storage/file-operations.js'
+import { ioFailure } from '../../../src/storage/files/file-operations.js'
 
 /** The files at one moment. A file keeps its id, and its content outlives its name. */
 export interface DiskState {

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { REPORT_WORD } from '../../../src/admin/report.js'
 import { passwordOf } from '../../../src/service/session.js'
-import { decodeSuperblock } from '../../../src/storage/superblock.js'
+import { decodeSuperblock } from '../../../src/storage/superblock/superblock.js'
 import { type Credentials, type Scenario, simulate } from './scenario.js'
 
 const ALL = [1, 2, 3]

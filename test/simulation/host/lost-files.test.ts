@@ -2,8 +2,8 @@
 import { describe, expect, it, vi } from 'vitest'
 import type { SimulatedDisk } from '../../../simulation/host/system/disk.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
-import { ioFailure, withFile } from '../../../src/storage/file-operations.js'
-import { filesOf } from '../../../src/storage/names.js'
+import { ioFailure, withFile } from '../../../src/storage/files/file-operations.js'
+import { filesOf } from '../../../src/storage/files/names.js'
 import { alarmsIn, DATA, namesOf, nodesOf, simulate } from './scenario.js'
 
 const LOSSES: Readonly<Record<string, (disk: SimulatedDisk, path: string) => unknown>> = {

@@ -9,8 +9,8 @@ import { serverLinesOf, ZOO_CFG } from '../../../simulation/host/ensemble/instal
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { create } from '../../../simulation/host/clients/clients.js'
 import * as Zxids from '../../../src/core/zxid.js'
-import { SUPERBLOCK } from '../../../src/storage/names.js'
-import { encodeSuperblock } from '../../../src/storage/superblock.js'
+import { SUPERBLOCK } from '../../../src/storage/files/names.js'
+import { encodeSuperblock } from '../../../src/storage/superblock/superblock.js'
 import { DATA, namesOf, nodesOf, type Scenario, simulate } from './scenario.js'
 import { above } from './tampering.js'
 

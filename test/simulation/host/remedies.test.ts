@@ -16,7 +16,7 @@ import { isAfter } from '../../../src/core/zxid.js'
 import type { LogEvent } from '../../../src/server/log-event.js'
 import type { Standstill } from '../../../src/server/reports/waiting.js'
 import { errorCode } from '../../../src/service/error.js'
-import type { RECOVERY_CASES } from '../../../src/storage/recovery-cases.js'
+import type { RECOVERY_CASES } from '../../../src/storage/recovery/recovery-cases.js'
 import type { Value } from '../../support/messages.js'
 import { namesOf, type Scenario, type Script, simulate } from './scenario.js'
 

@@ -14,7 +14,7 @@ import { showHostCommand } from '../../../simulation/host/schedule/show.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { hostFaultGroups } from '../../../simulation/world/faults.js'
 import { type Database, empty } from '../../../src/service/database.js'
-import { writeSynced } from '../../../src/storage/file-operations.js'
+import { writeSynced } from '../../../src/storage/files/file-operations.js'
 import { sampled, sized } from '../../support/campaign.js'
 import { below, withFiles } from './tampering.js'
 

@@ -4,7 +4,7 @@ import * as fs from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { nodeFileSystem } from '../../../src/storage/node/file-system.js'
-import { makeLogWriter, makeRecordBatch } from '../../../src/storage/log-writer.js'
+import { makeLogWriter, makeRecordBatch } from '../../../src/storage/log/log-writer.js'
 import { StorageStatistics } from '../../../src/storage/statistics.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 

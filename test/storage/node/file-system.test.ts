@@ -7,7 +7,7 @@ import timers from 'node:timers/promises'
 import { afterEach, describe, expect, it, type MockInstance, vi } from 'vitest'
 import { limits } from '../../../src/configuration/limits.js'
 import { codeOf } from '../../../src/host/runtime/problem.js'
-import { withFile, writeSynced } from '../../../src/storage/file-operations.js'
+import { withFile, writeSynced } from '../../../src/storage/files/file-operations.js'
 import {
   attempt,
   copyAccess,

@@ -18,11 +18,16 @@ import { nodeHost } from '../../../src/shell/node/host.js'
 import type { StorageError } from '../../../src/storage/error.js'
 import { StorageFailure, toStorageError } from '../../../src/storage/error.js'
 import type { FileSystem } from '../../../src/host/file-system.js'
-import type { SnapshotSource } from '../../../src/storage/incoming-snapshot.js'
+import type { SnapshotSource } from '../../../src/storage/snapshots/incoming-snapshot.js'
 import type { Lock } from '../../../src/host/lock.js'
 import type { OpenedStorage, StorageHost, StorageOptions } from '../../../src/storage/storage.js'
 import { openStorage } from '../../../src/storage/storage.js'
-import { BLANK, decodeSuperblock, encodeSuperblock, type Superblock } from '../../../src/storage/superblock.js'
+import {
+  BLANK,
+  decodeSuperblock,
+  encodeSuperblock,
+  type Superblock,
+} from '../../../src/storage/superblock/superblock.js'
 import type { SnapshotCopy } from '../../../src/wire/quorum.js'
 import { encodeSnapshot } from '../../../src/wire/snapshot.js'
 import { encodeTransaction } from '../../../src/wire/transaction.js'

@@ -15,7 +15,7 @@ import { diskOf, NAME_BOTH_DIRECTORIES } from '../../../src/storage/inspection/d
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import { showStorageError, StorageFailure } from '../../../src/storage/error.js'
-import { filesOf } from '../../../src/storage/names.js'
+import { filesOf } from '../../../src/storage/files/names.js'
 import { EXIT } from '../exit-code.js'
 import { reportUsageError, printText } from '../output.js'
 import type { SetStatus } from '../task.js'

@@ -26,7 +26,7 @@ import { isUrl, parseTypedAddress } from '../../../src/addresses/typed-address.j
 import { nodeCount } from '../../../src/service/database.js'
 import { pluralize } from '../../../src/text/quantities.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
-import { compressionOf } from '../../../src/storage/compression.js'
+import { compressionOf } from '../../../src/storage/snapshots/compression.js'
 import { privateFileSystem } from '../../../src/storage/node/file-system.js'
 import { askLockOwner } from '../../../src/storage/node/lock.js'
 import { plaintext } from '../../../src/transport/node/network.js'

@@ -14,7 +14,7 @@ import { ADDITIONAL_METRICS } from '../../../src/admin/prometheus.js'
 import { ROWS } from '../../../src/configuration/keys.js'
 import { WITHOUT_EFFECT } from '../../../src/configuration/unsupported-keys.js'
 import { limits } from '../../../src/configuration/limits.js'
-import { RECOVERY_CASES } from '../../../src/storage/recovery-cases.js'
+import { RECOVERY_CASES } from '../../../src/storage/recovery/recovery-cases.js'
 import { REASONS } from '../../../src/server/reason.js'
 
 type Tables = Readonly<Record<string, string>>

@@ -12,7 +12,7 @@ import { OPEN } from '../../../../src/service/acl.js'
 import type { Database } from '../../../../src/service/database.js'
 import * as Databases from '../../../../src/service/database.js'
 import type { Transaction } from '../../../../src/service/transaction.js'
-import { VERSION_DIRECTORY } from '../../../../src/storage/names.js'
+import { VERSION_DIRECTORY } from '../../../../src/storage/files/names.js'
 import { encodeTransaction } from '../../../../src/wire/transaction.js'
 import { filesOf } from '../../../directories/files.js'
 

@@ -2,7 +2,7 @@
 import { basename } from 'node:path'
 import type { Zxid } from '../../../../src/core/zxid.js'
 import * as Zxids from '../../../../src/core/zxid.js'
-import { filesOf, VERSION_DIRECTORY } from '../../../../src/storage/names.js'
+import { filesOf, VERSION_DIRECTORY } from '../../../../src/storage/files/names.js'
 import { isSameValue } from '../../../world/equality.js'
 import { HOME } from '../../ensemble/installation.js'
 import type { SimulatedDisk } from '../../system/disk.js'

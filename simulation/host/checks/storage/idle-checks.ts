@@ -1,9 +1,9 @@
 /** Checks the files and the reads of a storage that is idle. */
 import { basename } from 'node:path'
 import * as Zxids from '../../../../src/core/zxid.js'
-import { EPOCH_FILES } from '../../../../src/storage/epoch-files.js'
-import type { LoggedTransaction } from '../../../../src/storage/log-range.js'
-import { DRAFT } from '../../../../src/storage/names.js'
+import { EPOCH_FILES } from '../../../../src/storage/superblock/epoch-files.js'
+import type { LoggedTransaction } from '../../../../src/storage/history/log-range.js'
+import { DRAFT } from '../../../../src/storage/files/names.js'
 import type { Storage } from '../../../../src/storage/storage.js'
 import { isSameValue } from '../../../world/equality.js'
 import { isTemporary } from '../../ensemble/damage.js'

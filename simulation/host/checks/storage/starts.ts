@@ -1,6 +1,6 @@
 /** Checks how storage starts: after a crash, and after a mishap on a copy of its disk (RECOVERABLE). */
 import { basename } from 'node:path'
-import { SUPERBLOCK } from '../../../../src/storage/names.js'
+import { SUPERBLOCK } from '../../../../src/storage/files/names.js'
 import { isSameValue } from '../../../world/equality.js'
 import { superblockOf } from '../../ensemble/damage.js'
 import { INITIALIZE } from '../../ensemble/installation.js'

@@ -4,7 +4,7 @@ import { toHex } from '../../../core/zxid.js'
 import { NOT_SERVING } from '../../../admin/commands.js'
 import type { AdminServerSettings } from '../../../configuration/settings.js'
 import type { LoopTurn } from '../../../host/runtime/loop-turn.js'
-import { snapshotChunks } from '../../../storage/snapshots.js'
+import { snapshotChunks } from '../../../storage/snapshots/snapshots.js'
 import { failure } from './admin-server.js'
 import type { HttpResponse } from './http-port.js'
 
