@@ -42,7 +42,7 @@ export interface NotChecked {
 export const showScenarios = ([first = '', ...others]: readonly string[]): string =>
   `"${first}"${others.length === 0 ? '' : ` and ${others.length} more scenario${others.length === 1 ? '' : 's'}`}`
 
-export type Outcome =
+export type CheckOutcome =
   | { readonly kind: 'Passed' }
   /** `differences` has the ids of at least one violation. */
   | { readonly kind: 'Failed'; readonly differences: readonly string[] }
@@ -53,14 +53,14 @@ export type Outcome =
   | { readonly kind: 'NotRun'; readonly reason: string }
 
 /** Returns the outcome of a scenario that ran to its end and showed these differences. */
-export const outcomeWith = (differences: readonly Difference[]): Outcome => {
+export const outcomeWith = (differences: readonly Difference[]): CheckOutcome => {
   const ids = differences.flatMap(({ id, kind }) => (kind === 'Violation' ? [id] : []))
   return ids.length === 0 ? { kind: 'Passed' } : { kind: 'Failed', differences: [...new Set(ids)] }
 }
 
 /** The result of a check that counts as one scenario, but is not recorded. */
 export interface CheckResult {
-  readonly outcome: Outcome
+  readonly outcome: CheckOutcome
   readonly differences: readonly Difference[]
   readonly notChecked: readonly NotChecked[]
   readonly notes: readonly string[]
@@ -68,5 +68,5 @@ export interface CheckResult {
 
 export interface ScenarioResult {
   readonly name: string
-  readonly outcome: Outcome
+  readonly outcome: CheckOutcome
 }

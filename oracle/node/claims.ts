@@ -11,7 +11,7 @@ import type { NodeAction } from './protocol.js'
 import { deliveredBy, quote } from './protocol.js'
 import type { Values } from './values.js'
 
-type Outcome = Extract<NodeAction, { readonly type: 'acknowledge' | 'refuse' }>
+type ProposalResponse = Extract<NodeAction, { readonly type: 'acknowledge' | 'refuse' }>
 
 /** A client has learned that a value is committed. */
 interface Known {
@@ -29,7 +29,7 @@ interface Read {
 export class Claims {
   /** The ids of the properties for which a report has been checked. */
   readonly checked = new Set<string>()
-  private readonly outcomes = new Map<string, { readonly server: ServerId; readonly type: Outcome['type'] }>()
+  private readonly outcomes = new Map<string, { readonly server: ServerId; readonly type: ProposalResponse['type'] }>()
   /** What clients have learned, oldest first. A read adds only its last value, which implies the earlier ones. */
   private readonly known: Known[] = []
   private readonly reads = new Map<number, Read>()
@@ -75,7 +75,7 @@ export class Claims {
     return { clause: 'CLIENT-REFUSAL', what }
   }
 
-  private decide(server: ServerId, { type, value }: Outcome): Finding | undefined {
+  private decide(server: ServerId, { type, value }: ProposalResponse): Finding | undefined {
     const what = `Server ${server} ${type}s ${quote(value)}`
     if (this.values.numberOf(value) === 0)
       return invalid(`${what}, which was never submitted. Report only submitted values`)

@@ -3,7 +3,7 @@ import type { Remark } from '../../simulation/reports/columns.js'
 import { pluralize } from '../../src/text/quantities.js'
 import { plainLine } from '../../src/text/plain-text.js'
 import type { Assessment } from '../api/assessment.js'
-import type { Difference, NotChecked, Outcome, ScenarioResult } from '../api/result.js'
+import type { CheckOutcome, Difference, NotChecked, ScenarioResult } from '../api/result.js'
 import { showScenarios } from '../api/result.js'
 import type { Coverage, Verdict, Violation } from '../verdict.js'
 import type { ClauseDescriptions } from './descriptions.js'
@@ -82,7 +82,7 @@ const verdictOf = ({ unexpected, reasons }: Assessment): string => {
 
 /** Returns a text such as `107 scenarios passed, 3 failed, 0 not supported`. */
 const countOutcomes = (scenarios: readonly ScenarioResult[]): string => {
-  const count = (kind: Outcome['kind']): number => scenarios.filter(({ outcome }) => outcome.kind === kind).length
+  const count = (kind: CheckOutcome['kind']): number => scenarios.filter(({ outcome }) => outcome.kind === kind).length
   const skipped = count('NotChecked') === 0 ? '' : `, ${count('NotChecked')} left out`
   const notRun = count('NotRun') === 0 ? '' : `, ${count('NotRun')} without a verdict`
   return `${pluralize(count('Passed'), 'scenario')} passed, ${count('Failed')} failed, ${count('NotSupported')} not supported${skipped}${notRun}`

@@ -39,7 +39,7 @@ export const simplerSchedules = (fixed: Partial<WorldOptions> = {}): Simplificat
   }
 }
 
-type Outcome = Pick<CheckedSchedule, 'violation'>
+type ScheduleResult = Pick<CheckedSchedule, 'violation'>
 
 /**
  * Returns the simplest schedule found that violates the same clause as the run.
@@ -48,7 +48,7 @@ type Outcome = Pick<CheckedSchedule, 'violation'>
  */
 export const shrinkRun = (
   { options, commands, violation }: CheckedSchedule,
-  execute: (schedule: Schedule) => Outcome | Promise<Outcome>,
+  execute: (schedule: Schedule) => ScheduleResult | Promise<ScheduleResult>,
   { fixed, isOver }: { readonly fixed?: Partial<WorldOptions>; readonly isOver?: () => boolean } = {},
 ): Promise<Schedule> =>
   shrink(

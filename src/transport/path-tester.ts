@@ -5,7 +5,7 @@
  * therefore opens new connections, with the same lookup and transport as the ports.
  */
 import { isRight } from 'fp-ts/lib/Either.js'
-import type { Failure, Outcome, Verdict } from '../admin/failover-path.js'
+import type { ConnectionOutcome, Failure, Verdict } from '../admin/failover-path.js'
 import { mayBeApache, shouldTestQuorumPort, testedMembers, verdictOf } from '../admin/failover-path.js'
 import type { FailoverPath } from '../admin/view.js'
 import type { ServerId } from '../core/configuration.js'
@@ -120,7 +120,7 @@ export class PathTester {
   }
 
   /** Opens one connection. With a `request`, it also waits for the response. */
-  private tryPort(address: Address, request?: Uint8Array): Promise<Outcome> {
+  private tryPort(address: Address, request?: Uint8Array): Promise<ConnectionOutcome> {
     const { limits, lookup, transport } = this.options
     const options: ConnectionOptions = { ...this.options, subject: request ? 'election_link' : 'quorum_link' }
     const timeout: Reason = { code: 'handshake_timeout', limit: ['response timeout', limits.timeoutMs, 'ms'] }
@@ -131,7 +131,7 @@ export class PathTester {
         failure = 'Unreachable'
         return found
       })
-      const finish = (outcome: Outcome): void => {
+      const finish = (outcome: ConnectionOutcome): void => {
         resolve(outcome)
         connection.end({ code: 'completed' })
       }

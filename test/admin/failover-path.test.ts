@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import {
+  type ConnectionOutcome,
   type Failure,
   mayBeApache,
-  type Outcome,
   shouldTestQuorumPort,
   testedMembers,
   verdictOf,
@@ -10,7 +10,7 @@ import {
 import { initial, type Server } from '../../src/server/server.js'
 import { configOf } from '../server/ensemble.js'
 
-it.each<[Outcome, Failure | undefined, string]>([
+it.each<[ConnectionOutcome, Failure | undefined, string]>([
   [{ kind: 'Connected' }, undefined, 'Works'],
   [{ kind: 'Closed', error: '' }, 'Closed', 'Works'],
   [{ kind: 'Closed', error: '' }, 'NotListening', 'Refused'],

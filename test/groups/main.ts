@@ -5,7 +5,7 @@ import { EXIT } from '../../tools/cli/exit-code.js'
 import { inColumns } from '../../simulation/reports/columns.js'
 import { groups, withFullRun } from './groups.js'
 import { installCommands } from './prerequisites.js'
-import type { Outcome } from './run-group.js'
+import type { GroupOutcome } from './run-group.js'
 import { exitCodeOf, missingFor, runGroup } from './run-group.js'
 
 const EXIT_INTERRUPTED = 130
@@ -16,7 +16,7 @@ ${inColumns(groups.map(({ name, summary }) => [name, summary])).join('\n')}
 
 Exit codes: 0 all passed; 1 a group failed; 2 wrong usage; 4 a group could not run.`
 
-const detailsOf = (outcome: Outcome): readonly string[] => {
+const detailsOf = (outcome: GroupOutcome): readonly string[] => {
   switch (outcome.kind) {
     case 'passed':
       return []
@@ -68,7 +68,7 @@ const run = async (): Promise<number> => {
       interrupt.abort()
       process.exit(EXIT_INTERRUPTED)
     })
-  const results: { readonly outcome: Outcome; readonly report: string }[] = []
+  const results: { readonly outcome: GroupOutcome; readonly report: string }[] = []
   for (const group of selected) {
     const startMs = performance.now()
     const elapsed = (): string => `${Math.round((performance.now() - startMs) / 1000)} s`

@@ -5,7 +5,7 @@ import { EXIT } from '../../tools/cli/exit-code.js'
 import type { Group } from './groups.js'
 import type { Prerequisite } from './prerequisites.js'
 
-export type Outcome =
+export type GroupOutcome =
   | { readonly kind: 'passed' }
   | { readonly kind: 'failed'; readonly commands: readonly string[] }
   | { readonly kind: 'not run'; readonly missing: readonly Prerequisite[] }
@@ -25,7 +25,7 @@ export const runGroup = async (
   group: Group,
   signal: AbortSignal,
   onCommand: (command: string) => void,
-): Promise<Outcome> => {
+): Promise<GroupOutcome> => {
   const missing = missingFor(group)
   if (missing.length > 0) return { kind: 'not run', missing }
   const timeout = group.timeoutMs ?? COMMAND_TIMEOUT_MS
@@ -41,7 +41,7 @@ export const runGroup = async (
 }
 
 /** Returns 1 if a group failed, otherwise 4 if a group did not run, otherwise 0. */
-export const exitCodeOf = (outcomes: readonly Outcome[]): number => {
+export const exitCodeOf = (outcomes: readonly GroupOutcome[]): number => {
   if (outcomes.some(({ kind }) => kind === 'failed')) return EXIT.violated
   return outcomes.some(({ kind }) => kind === 'not run') ? EXIT.unknown : EXIT.held
 }

@@ -8,7 +8,7 @@ import { showAddress } from '../../../src/addresses/host-port.js'
 import type { ConnectRequest, Request } from '../../../src/service/request.js'
 import type { Address } from '../../../src/transport/address.js'
 import { outcomeWith } from '../../api/result.js'
-import type { CheckResult, Difference, Feature, NotChecked, Outcome } from '../../api/result.js'
+import type { CheckOutcome, CheckResult, Difference, Feature, NotChecked } from '../../api/result.js'
 import { fieldsIn } from '../../api/scenario.js'
 import type { DecodedReply } from '../../api/transcript.js'
 import { Connection } from './connection.js'
@@ -99,7 +99,7 @@ class PairChecks {
   }
 
   /** Without `outcome`, all checks have finished. */
-  result(outcome?: Outcome): CheckResult {
+  result(outcome?: CheckOutcome): CheckResult {
     const differences = [...this.differences.values()]
     return {
       outcome: outcome ?? outcomeWith(differences),

@@ -8,7 +8,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Address } from '../../../src/addresses/host-port.js'
 import { showAddress } from '../../../src/addresses/host-port.js'
-import type { Outcome } from '../../api/result.js'
+import type { CheckOutcome } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import type { Suspect } from '../../api/suspects.js'
 import { rankSuspects } from '../../api/suspects.js'
@@ -40,7 +40,7 @@ const RETRY_MS = 100
 /** A transcript that supports a verdict, or the reason why a scenario has none. */
 export type PlayResult =
   | { readonly kind: 'Played'; readonly transcript: Transcript }
-  | Extract<Outcome, { readonly kind: 'NotChecked' | 'NotRun' }>
+  | Extract<CheckOutcome, { readonly kind: 'NotChecked' | 'NotRun' }>
 
 export interface Plays {
   readonly results: ReadonlyMap<Scenario, PlayResult>

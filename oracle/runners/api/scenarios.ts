@@ -15,7 +15,7 @@ import {
   SESSION_RESUMPTION,
 } from '../../api/features.js'
 import { GENERATED, outcomeWith, showScenarios } from '../../api/result.js'
-import type { CheckResult, Difference, Feature, NotChecked, Outcome, ScenarioResult } from '../../api/result.js'
+import type { CheckOutcome, CheckResult, Difference, Feature, NotChecked, ScenarioResult } from '../../api/result.js'
 import type { Scenario } from '../../api/scenario.js'
 import { decodeScenarios, isTimed } from '../../api/scenario.js'
 import type { Transcript } from '../../api/transcript.js'
@@ -155,7 +155,7 @@ export class ScenarioRun {
     return this.scenarios.filter(({ name }) => names.includes(name))
   }
 
-  private outcomeOf(name: string, found: readonly Difference[]): Outcome {
+  private outcomeOf(name: string, found: readonly Difference[]): CheckOutcome {
     const features = this.named([name]).flatMap((scenario) => missingFor(scenario, this.probed.unsupported))
     if (features.length > 0) return { kind: 'NotSupported', features }
     const result = this.played.get(name) ?? this.checks.get(name)?.outcome

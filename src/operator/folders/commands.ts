@@ -15,7 +15,7 @@ import type { FolderHost } from './host.js'
 import { clientFilesOf, FILES } from './layout.js'
 import { checkNewServer } from './new-server.js'
 import { sourceIn } from './read.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import {
   type ExistingEnsemble,
   filedServersIn,
@@ -44,22 +44,22 @@ import { type Plan, withDirectory, writePlan, type Written } from './write.js'
 const withSource = <A>(
   host: Pick<FolderHost, 'files' | 'lock'>,
   out: string,
-  work: (source: Source, contents: Contents) => Promise<Outcome<A>>,
-): Promise<Outcome<A>> =>
+  work: (source: Source, contents: Contents) => Promise<OrRefusal<A>>,
+): Promise<OrRefusal<A>> =>
   withDirectory(host, out, (contents) => map((source: Source) => () => work(source, contents))(sourceIn(contents)))
 
 /** Returns the servers that the directory knows. It refuses whatever would stop a later change of the directory. */
 export const readEnsemble = (
   host: Pick<FolderHost, 'files' | 'lock'>,
   out: string,
-): Promise<Outcome<ExistingEnsemble>> => withSource(host, out, ({ ensemble }) => Promise.resolve(right(ensemble)))
+): Promise<OrRefusal<ExistingEnsemble>> => withSource(host, out, ({ ensemble }) => Promise.resolve(right(ensemble)))
 
 /** Writes what `decide` makes of the source. */
 const update = (
   host: FolderHost,
   out: string,
-  decide: (source: Source, contents: Contents) => Outcome<Plan> | Promise<Outcome<Plan>>,
-): Promise<Outcome<Written>> =>
+  decide: (source: Source, contents: Contents) => OrRefusal<Plan> | Promise<OrRefusal<Plan>>,
+): Promise<OrRefusal<Written>> =>
   withSource(host, out, async (source, contents) => {
     const plan = await decide(source, contents)
     return isLeft(plan) ? plan : writePlan(host, contents, plan.right)
@@ -83,8 +83,8 @@ const withRevocations = (source: Source, added: Revocations): Source => ({
 })
 
 /** Gives every live member a folder with the live lines and ensemble id, and deletes the folders of removed servers. */
-export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers): Promise<Outcome<Written>> =>
-  update(host, out, (source): Outcome<Plan> => {
+export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers): Promise<OrRefusal<Written>> =>
+  update(host, out, (source): OrRefusal<Plan> => {
     const note = `${out} keeps its members, because another command has recorded later ones than the leader has reported`
     return isOutdated(live, source.ensemble)
       ? right({ source, purpose: 'refresh', note })
@@ -101,7 +101,7 @@ export const issueServer = (
   entry: NewHost,
   live: LiveMembers,
   leaving: ServerId | undefined,
-): Promise<Outcome<Written & { readonly member: Member }>> =>
+): Promise<OrRefusal<Written & { readonly member: Member }>> =>
   withSource(host, out, async (before, contents) => {
     const refreshed = following(before, live, 'issue')
     const current = refreshed.source.ensemble
@@ -126,8 +126,8 @@ export const renewCertificates = (
   host: FolderHost,
   out: string,
   findLive: (ensemble: ExistingEnsemble) => Promise<LiveMembers | undefined> = () => Promise.resolve(undefined),
-): Promise<Outcome<Written>> =>
-  update(host, out, async (source): Promise<Outcome<Plan>> => {
+): Promise<OrRefusal<Written>> =>
+  update(host, out, async (source): Promise<OrRefusal<Plan>> => {
     const live = await findLive(source.ensemble)
     return live === undefined
       ? right({
@@ -147,8 +147,8 @@ export const revokeClient = (
   out: string,
   name: string,
   findLive: (ensemble: ExistingEnsemble) => Promise<LiveMembers | undefined>,
-): Promise<Outcome<Written>> =>
-  update(host, out, async (before, contents): Promise<Outcome<Plan>> => {
+): Promise<OrRefusal<Written>> =>
+  update(host, out, async (before, contents): Promise<OrRefusal<Plan>> => {
     const known = clientsOf(before)
     if (!known.includes(name))
       return refuse(
@@ -176,8 +176,8 @@ export const prepareRestore = (
   out: string,
   { hosts, observerHosts }: { readonly hosts: string; readonly observerHosts?: string | undefined },
   findServing: (ensemble: ExistingEnsemble) => Promise<ServerId | undefined>,
-): Promise<Outcome<Written>> =>
-  update(host, out, async (before): Promise<Outcome<Plan>> => {
+): Promise<OrRefusal<Written>> =>
+  update(host, out, async (before): Promise<OrRefusal<Plan>> => {
     const { ensemble } = before
     const present = filedServersIn(ensemble).map(specOf)
     const specs = parseServerSpecs(hosts, observerHosts, TLS_CLIENT_PORT, present, ensemble.lastId)
@@ -199,8 +199,8 @@ export const prepareRestore = (
 const RESERVED_NAME = /^(admin|program|authority|server-\d+)$/
 
 /** Gives an application a client file, and a certificate with the subject `CN=name`. A repetition keeps both. */
-export const issueApplication = (host: FolderHost, out: string, name: string): Promise<Outcome<Written>> =>
-  update(host, out, (source, { files }): Outcome<Plan> => {
+export const issueApplication = (host: FolderHost, out: string, name: string): Promise<OrRefusal<Written>> =>
+  update(host, out, (source, { files }): OrRefusal<Plan> => {
     if (source.applications.includes(name)) return right({ source, purpose: 'issue' })
     if (!APPLICATION_NAME.test(name) || RESERVED_NAME.test(name)) {
       const rule = 'Use at most 64 lower-case letters, digits and hyphens, begin with a letter'

@@ -9,7 +9,7 @@ import { readBytes } from '../../host/small-file.js'
 import { showError } from '../../text/configuration-error.js'
 import { parseId } from '../../membership/server-line.js'
 import { CLIENTS, FILES, serverFileOf } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 
 export interface Contents {
   readonly out: string
@@ -38,7 +38,7 @@ export const folderIdsIn = ({ names }: Pick<Contents, 'names'>): readonly Server
   names.flatMap((name) => parseId(/^server\.(\d+)$/.exec(name)?.[1] ?? '') ?? []).toSorted((one, other) => one - other)
 
 /** Reads the directory. A missing directory is empty, but an unreadable file is an error. */
-export const readContents = async (files: Files, out: string): Promise<Outcome<Contents>> => {
+export const readContents = async (files: Files, out: string): Promise<OrRefusal<Contents>> => {
   const list = async (directory: string) => ((await files.typeOf(directory)) === undefined ? [] : files.list(directory))
   const names = await list(out)
   const clients = (await list(path.join(out, CLIENTS))).filter((name) => /\.(pem|properties)$/.test(name))

@@ -10,7 +10,7 @@ import { blocksIn, type Contents, folderIdsIn, textIn } from './contents.js'
 import type { FolderHost } from './host.js'
 import { CLIENTS, FILES, folderOf, hostPathsOf, type Layout, serverFileOf } from './layout.js'
 import { sourceIn } from './read.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import { emptyEnsemble, withListedMembers } from './roster.js'
 import { makeEnsembleId, makeSessionSecret, makeSuperuser } from './secrets.js'
 import { advertisedEnsembleOf, advertisedMemberOf, checkSharedHosts, type ServerSpec } from './server-specs.js'
@@ -23,7 +23,7 @@ export const createEnsemble = (
   host: FolderHost,
   layout: Layout,
   specs: readonly ServerSpec[],
-): Promise<Outcome<Written>> =>
+): Promise<OrRefusal<Written>> =>
   create(host, layout, specs, {
     write: () => found(host, layout, specs),
     repeat: (contents) => {
@@ -40,7 +40,7 @@ const isUnchangedSince = ({ ensemble }: Source, { isForSystemd }: Layout, specs:
   ensemble.isForSystemd === isForSystemd &&
   ensemble.servers.map(({ member }) => lineOf(member)).join() === specs.map(advertisedMemberOf).map(lineOf).join()
 
-const found = async (host: FolderHost, layout: Layout, specs: readonly ServerSpec[]): Promise<Outcome<Written>> => {
+const found = async (host: FolderHost, layout: Layout, specs: readonly ServerSpec[]): Promise<OrRefusal<Written>> => {
   const { certificate, key } = await host.certificates.makeAuthority()
   const files = await writeTexts(host.files, layout, [
     [FILES.authorityKey, key],
@@ -67,7 +67,7 @@ export const createPlaintextEnsemble = (
   layout: Layout,
   specs: readonly ServerSpec[],
   zooCfgOf: (spec: ServerSpec) => string,
-): Promise<Outcome<void>> => {
+): Promise<OrRefusal<void>> => {
   const clientFile = renderClientFile(connectStringOf(advertisedEnsembleOf(specs)))
   return create(host, layout, specs, {
     write: async () => {
@@ -96,7 +96,7 @@ interface Creation<A> {
 const create = async <A>(host: FolderHost, layout: Layout, specs: readonly ServerSpec[], creation: Creation<A>) => {
   const shared = checkSharedHosts(specs, layout)
   if (shared !== undefined) return refuse('bad-request', shared)
-  return withDirectory(host, layout.out, (contents): Outcome<Work<A>> => {
+  return withDirectory(host, layout.out, (contents): OrRefusal<Work<A>> => {
     const work = isVacant(contents) ? () => startOver(host.files, contents, creation.write) : creation.repeat(contents)
     const remedy =
       'Use --out-dir to choose another directory, --renew to renew certificates, or zab member to change the servers'
@@ -108,7 +108,7 @@ const isVacant = ({ names }: Contents): boolean =>
   names.some((name) => name.startsWith(FILES.unfinished)) || names.every((name) => name.startsWith(LOCK))
 
 /** No command has reported the files beside the marker, so no server can be using them. */
-const startOver = async <A>(files: Files, contents: Contents, write: Work<A>): Promise<Outcome<A>> => {
+const startOver = async <A>(files: Files, contents: Contents, write: Work<A>): Promise<OrRefusal<A>> => {
   const { out } = contents
   // An interrupted attempt may have created `out` without making its name durable.
   await files.syncDirectory(path.dirname(out))

@@ -9,7 +9,7 @@ import { hasSameAddresses } from '../../membership/server-line.js'
 import { clientFilesFor } from './client-files.js'
 import { blocksIn, type Contents, textIn } from './contents.js'
 import { FILES, serverFileOf } from './layout.js'
-import type { Outcome } from './refusal.js'
+import type { OrRefusal } from './refusal.js'
 import { filedServersIn, type KnownServer, serversWith } from './roster.js'
 import { differingKeys, isRosterKey, SETTINGS_HEADER, type Values, valuesIn, withValues } from './settings.js'
 import { renderRoster, type Source } from './source.js'
@@ -51,7 +51,7 @@ export const derive = (
   contents: Contents,
   issued: ReadonlyMap<string, string>,
   knowsMembers: boolean,
-): Outcome<readonly Write[]> => {
+): OrRefusal<readonly Write[]> => {
   const { adminPassword, ensemble } = source
   const valid = traverseArray((server: KnownServer) => settingsOf(source, server))(serversWith(ensemble, 'member'))
   if (isLeft(valid)) return valid

@@ -10,7 +10,7 @@ import { renderProperty } from '../../text/properties.js'
 import { blocksIn, type Contents, folderIdsIn, textIn } from './contents.js'
 import { storesOf, type TrustStore, valuesOfBlocks } from './derive.js'
 import { CLIENTS, FILES, folderOf, serverFileOf } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import { filedServersIn, type KnownServer, serverIn } from './roster.js'
 import { isRosterKey, linesFor, valuesIn } from './settings.js'
 import type { Source } from './source.js'
@@ -18,7 +18,7 @@ import { checksumOf, editedKeysIn } from './stamp.js'
 import { settingsOf, zooCfgOf } from './zoo-cfg.js'
 
 /** Returns the source, unless a command would overwrite an edit. A missing file is no edit. */
-export const checkEdits = (source: Source, contents: Contents): Outcome<Source> => {
+export const checkEdits = (source: Source, contents: Contents): OrRefusal<Source> => {
   const mayBeEdited = (name: string): boolean => !source.migrated.includes(checksumOf(textIn(contents, name) ?? ''))
   const edits = [
     ...filedServersIn(source.ensemble)

@@ -17,7 +17,7 @@ import {
 import { clientsOf } from './client-files.js'
 import { blocksIn, type Contents } from './contents.js'
 import { clientFilesOf, FILES, serverFileOf } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import { filedServersIn } from './roster.js'
 import { revocationsOf, type Source } from './source.js'
 
@@ -33,7 +33,7 @@ export interface Authority extends Identity {
 const REPLACE = 'Replace it, as in docs/operate.md#replace-the-certificate-authority'
 
 /** Returns the directory's CA, unless it cannot issue a certificate. */
-export const authorityIn = (contents: Contents, { inspect, nowMs }: Inspector): Outcome<Authority> => {
+export const authorityIn = (contents: Contents, { inspect, nowMs }: Inspector): OrRefusal<Authority> => {
   const [certificate = ''] = blocksIn(contents, FILES.authority, 'CERTIFICATE')
   const [key] = blocksIn(contents, FILES.authorityKey, 'PRIVATE KEY')
   const facts = inspect(certificate)

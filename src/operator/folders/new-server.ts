@@ -5,7 +5,7 @@ import type { Settings } from '../../configuration/settings.js'
 import type { ServerId } from '../../core/configuration.js'
 import { reportedIdOf, sessionKeysOf } from '../../service/session-key.js'
 import { FILES } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import { type Roster, serverIn, serversWith } from './roster.js'
 import { differingKeys, type Values } from './settings.js'
 import type { Source } from './source.js'
@@ -21,7 +21,7 @@ export const checkNewServer = (
   id: ServerId,
   before: Roster,
   sessionKeyIds?: readonly string[],
-): Outcome<void> => {
+): OrRefusal<void> => {
   const [file, store] = [FILES.settings, FILES.trustStore].map((name) => path.join(source.ensemble.out, name))
   const newcomer = serverIn(source.ensemble, id)
   const own = newcomer ? settingsOf(source, newcomer) : refuse('bad-request', `there is no server ${id}`)

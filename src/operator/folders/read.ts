@@ -6,13 +6,13 @@ import { type Contents, folderIdsIn, textIn, trustIn } from './contents.js'
 import { checkEdits } from './edits.js'
 import { FILES, serverFileOf } from './layout.js'
 import { migrate, oldRosterIn } from './migration/migrate.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import { highestOf } from './roster.js'
 import { readSettings } from './settings.js'
 import { type Recorded, readRoster, type Source } from './source.js'
 
 /** Returns the source, or refuses if a derived file has an edit. */
-export const sourceIn = (contents: Contents): Outcome<Source> => {
+export const sourceIn = (contents: Contents): OrRefusal<Source> => {
   const { files, out } = contents
   if (files.has(FILES.unfinished))
     return refuse('unusable', `zab init has not finished writing ${out}. Repeat that command`)
@@ -26,7 +26,7 @@ export const sourceIn = (contents: Contents): Outcome<Source> => {
   return chain((source: Source) => checkEdits(source, contents))(withInputs(read.right, contents))
 }
 
-const withInputs = ({ applications, ensemble, migrated }: Recorded, contents: Contents): Outcome<Source> => {
+const withInputs = ({ applications, ensemble, migrated }: Recorded, contents: Contents): OrRefusal<Source> => {
   const fileOf = (name: string): string => path.join(contents.out, name)
   const lost = [FILES.trustStore, FILES.clientTrustStore].find((name) => trustIn(contents, name).length === 0)
   const text = textIn(contents, FILES.settings)

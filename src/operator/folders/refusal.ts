@@ -28,13 +28,14 @@ export interface FolderRefusal {
   readonly message: string
 }
 
-export type Outcome<A> = Either<FolderRefusal, A>
+/** The result of a step, or the reason why the command stops. */
+export type OrRefusal<A> = Either<FolderRefusal, A>
 
 /** Returns a refusal. */
-export const refuse = (code: FolderRefusal['code'], message: string): Outcome<never> => left({ code, message })
+export const refuse = (code: FolderRefusal['code'], message: string): OrRefusal<never> => left({ code, message })
 
 /** Turns a failed file operation into a refusal. Storage's own remedies are about a server's data directory. */
-export const refuseFailure = (error: unknown): Outcome<never> => {
+export const refuseFailure = (error: unknown): OrRefusal<never> => {
   if (!(error instanceof StorageFailure) || error.error.kind !== 'Io') throw error
   return refuse(
     'io',

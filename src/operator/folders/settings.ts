@@ -15,7 +15,7 @@ import { ANY_HOST, isLoopbackHost } from '../../addresses/host-port.js'
 import { type Entry, parseProperties, renderProperty } from '../../text/properties.js'
 import type { Secret } from '../../service/secret.js'
 import { hostPathsOf, SERVER_FILES } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import { type KnownServer, type Roster, specOf } from './roster.js'
 
 /** The values of a properties file by their keys, in the order of the file. */
@@ -32,7 +32,7 @@ export const SETTINGS_HEADER =
 export const isRosterKey = (key: string): boolean => isEnsembleKey(key) || ['ensembleId', 'db.autocreate'].includes(key)
 
 /** Parses settings.cfg, which must have no key of the roster. */
-export const readSettings = (text: string, file: string): Outcome<Values> => {
+export const readSettings = (text: string, file: string): OrRefusal<Values> => {
   const lines = parsePropertiesFile(text, file)
   if (isLeft(lines)) return refuse('unusable', errorLines(lines.left).join('\n'))
   const wrong = lines.right.find(({ key }) => isRosterKey(key.replace(/^server\.\d+\.(?=.)/, '')))

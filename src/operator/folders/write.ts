@@ -15,7 +15,7 @@ import { derive, describeChanges, type Write } from './derive.js'
 import type { FolderHost } from './host.js'
 import { authorityIn, checkAuthorityExpiry, requestsFor } from './issuing.js'
 import { CLIENTS, FILES, folderOf, hostPathsOf, SERVER_FILES, serverFileOf } from './layout.js'
-import { type Outcome, refuse, refuseFailure } from './refusal.js'
+import { type OrRefusal, refuse, refuseFailure } from './refusal.js'
 import { type ExistingEnsemble, filedServersIn } from './roster.js'
 import type { Source } from './source.js'
 
@@ -52,15 +52,15 @@ const LOCK_POLL_MS = 100
 const LOCK_PATIENCE_MS = 30_000
 
 /** What a command does while it holds the lock. */
-export type Work<A> = () => Promise<Outcome<A>>
+export type Work<A> = () => Promise<OrRefusal<A>>
 
 /** Reads the directory `out`, and runs what `choose` returns, while no other command writes there. */
 export const withDirectory = <A>(
   host: Pick<FolderHost, 'files' | 'lock'>,
   out: string,
-  choose: (contents: Contents) => Outcome<Work<A>>,
-): Promise<Outcome<A>> => {
-  const run = async (): Promise<Outcome<A>> => {
+  choose: (contents: Contents) => OrRefusal<Work<A>>,
+): Promise<OrRefusal<A>> => {
+  const run = async (): Promise<OrRefusal<A>> => {
     // The lock would leave a file in a directory that is not ours.
     const first = await readContents(host.files, out)
     if (isLeft(first)) return first
@@ -75,7 +75,7 @@ export const withDirectory = <A>(
   return run().catch(refuseFailure)
 }
 
-const whileLocked = async <A>(host: Pick<FolderHost, 'lock'>, out: string, work: Work<A>): Promise<Outcome<A>> => {
+const whileLocked = async <A>(host: Pick<FolderHost, 'lock'>, out: string, work: Work<A>): Promise<OrRefusal<A>> => {
   for (let waitedMs = 0; waitedMs < LOCK_PATIENCE_MS; waitedMs += LOCK_POLL_MS) {
     const lock = await tryLock(host, out)
     if (lock !== undefined) return work().finally(lock.release)
@@ -91,7 +91,7 @@ const tryLock = (host: Pick<FolderHost, 'lock'>, out: string): Promise<Lock | un
   })
 
 /** Writes the source and everything that follows from it. The caller holds the lock, and has read `contents` under it. */
-export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan): Promise<Outcome<Written>> => {
+export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan): Promise<OrRefusal<Written>> => {
   const [{ certificates, files }, { purpose, source }, { out }] = [host, plan, contents]
   const inspector = { inspect: certificates.inspect, nowMs: Date.now() }
   const authority = authorityIn(contents, inspector)

@@ -8,7 +8,7 @@ import { parse } from '../../configuration/zoo-cfg.js'
 import type { Member } from '../../core/configuration.js'
 import { showError } from '../../text/configuration-error.js'
 import { FILES } from './layout.js'
-import { type Outcome, refuse } from './refusal.js'
+import { type OrRefusal, refuse } from './refusal.js'
 import { type KnownServer, overlaps, type Roster, serversWith } from './roster.js'
 import { serverValuesOf, valuesIn, withValues } from './settings.js'
 import type { Source } from './source.js'
@@ -43,7 +43,7 @@ const membersFor = (server: KnownServer, roster: Roster): readonly Member[] => {
 }
 
 /** Returns what a server reads from its derived zoo.cfg, or the fault of settings.cfg. */
-export const settingsOf = (source: Source, server: KnownServer): Outcome<Settings> => {
+export const settingsOf = (source: Source, server: KnownServer): OrRefusal<Settings> => {
   const [file, { id }] = [path.join(source.ensemble.out, FILES.settings), server.member]
   const parsed = parse(zooCfgOf(source, server), file)
   if (isLeft(parsed)) return refuse('unusable', parsed.left.map((error) => showError({ ...error, line: 0 })).join('\n'))

@@ -52,8 +52,8 @@ export const findRunning = async (
   local: readonly OldData[],
   oldVoters: readonly Member[],
 ): Promise<string | undefined> => {
-  const outcomes = new Map<string, Outcome>()
-  const outcomeAt = async (address: Address): Promise<Outcome> => {
+  const outcomes = new Map<string, PortState>()
+  const outcomeAt = async (address: Address): Promise<PortState> => {
     const outcome = outcomes.get(showAddress(address)) ?? (await probe(network, address))
     outcomes.set(showAddress(address), outcome)
     return outcome
@@ -92,7 +92,7 @@ const portsOf = (local: readonly OldData[], oldVoters: readonly Member[]): reado
 }
 
 /** `Closed` means that the other end accepted the connection, and ended it at once without sending anything. */
-type Outcome = 'Unreachable' | 'Closed' | 'Open'
+type PortState = 'Unreachable' | 'Closed' | 'Open'
 
 /** A server that does not accept a connection within this time counts as stopped. It allows for one lost packet. */
 const CONNECT_TIMEOUT_MS = 2500
@@ -100,11 +100,11 @@ const CONNECT_TIMEOUT_MS = 2500
 const OPEN_AFTER_MS = 500
 
 /** Sends nothing, because a running server may close a connection after its first byte. */
-const probe = (network: Pick<Network, 'dial'>, address: Address): Promise<Outcome> =>
+const probe = (network: Pick<Network, 'dial'>, address: Address): Promise<PortState> =>
   new Promise((resolve) => {
     if (address.port === 0) return resolve('Unreachable')
     const socket = network.dial(address)
-    const end = (outcome: Outcome): void => {
+    const end = (outcome: PortState): void => {
       clearTimeout(timer)
       socket.destroy()
       resolve(outcome)

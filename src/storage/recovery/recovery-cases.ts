@@ -22,7 +22,7 @@ import type { Facts } from './recovery-facts.js'
 import type { Superblock } from '../superblock/superblock.js'
 
 /** How a server starts. */
-export type Outcome =
+export type StartMode =
   /** It has every write that it has acknowledged, so it votes. */
   | 'Complete'
   /** It has never adopted an epoch. It votes only in a first start (ELEC-10). */
@@ -37,7 +37,7 @@ type RecoveryCase<F> = {
   /** Returns what has happened to this directory. Without it, the log and `zab check data` show `situation`. */
   readonly describe?: (facts: F) => string
   readonly applies: (facts: F) => boolean
-} & ({ readonly outcome: Outcome } | { readonly outcome: 'Refused'; readonly explain: (facts: F) => string })
+} & ({ readonly outcome: StartMode } | { readonly outcome: 'Refused'; readonly explain: (facts: F) => string })
 
 // --- The directory
 

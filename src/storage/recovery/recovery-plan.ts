@@ -18,9 +18,9 @@ import {
   isFromZooKeeper,
   isOwn,
   mayHaveBeenIdle,
-  type Outcome,
   type RecoveryLabel,
   startMembers,
+  type StartMode,
 } from './recovery-cases.js'
 import type { Facts } from './recovery-facts.js'
 import { BLANK, type Superblock } from '../superblock/superblock.js'
@@ -80,7 +80,7 @@ interface Plan {
   readonly writes: readonly Write[]
 }
 
-const PLANS: Readonly<Record<Outcome, (facts: Facts) => Plan>> = {
+const PLANS: Readonly<Record<StartMode, (facts: Facts) => Plan>> = {
   Complete: (facts) => keepFiles(facts, { ...superblockOf(facts), ...importedState(facts), standing: 'Complete' }),
 
   Empty: (facts) => ({ ...keepFiles(facts, superblockOf(facts)), loss: lossOfEmpty(facts) }),

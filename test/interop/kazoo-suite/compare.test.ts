@@ -1,11 +1,12 @@
 /** Checks that the kazoo comparison reports both new and obsolete differences. */
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import type { Outcomes } from './compare.js'
+import type { PytestOutcomes } from './compare.js'
 import { causeOf, compare, linesOf, merge, outcomesOf } from './compare.js'
 import { knownDifferences } from './known-differences.js'
 
-const outcomes = (...lines: readonly string[]): Outcomes => outcomesOf(lines.map((line) => `test_a.py::A::${line}`))
+const outcomes = (...lines: readonly string[]): PytestOutcomes =>
+  outcomesOf(lines.map((line) => `test_a.py::A::${line}`))
 
 const apache = outcomes('one PASSED', 'two PASSED', 'three PASSED', 'never FAILED')
 

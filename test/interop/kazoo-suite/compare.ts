@@ -1,10 +1,10 @@
 /** Compares the results of kazoo's test suite on zab and on Apache ZooKeeper. */
 
 /** A test result as printed by pytest. */
-export type Outcome = 'PASSED' | 'FAILED' | 'ERROR' | 'SKIPPED' | 'XFAIL' | 'XPASS'
+export type PytestOutcome = 'PASSED' | 'FAILED' | 'ERROR' | 'SKIPPED' | 'XFAIL' | 'XPASS'
 
 /** Results by test name, such as `test_client.py::TestClient::test_create`. */
-export type Outcomes = ReadonlyMap<string, Outcome>
+export type PytestOutcomes = ReadonlyMap<string, PytestOutcome>
 
 /** Tests that pass with Apache ZooKeeper but are expected to fail with zab. */
 export interface KnownDifference {
@@ -27,17 +27,17 @@ export interface Comparison {
 const LINE = /(?:^|\/)(\w+\.py::\S.*?) (PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS)\b/
 
 /** Parses a result line. Returns undefined for any other line. */
-export const outcomeOf = (line: string): readonly [test: string, outcome: Outcome] | undefined => {
+export const outcomeOf = (line: string): readonly [test: string, outcome: PytestOutcome] | undefined => {
   const [, test, outcome] = LINE.exec(line) ?? []
   return test === undefined || !isOutcome(outcome) ? undefined : [test, outcome]
 }
 
-const OUTCOMES: readonly Outcome[] = ['PASSED', 'FAILED', 'ERROR', 'SKIPPED', 'XFAIL', 'XPASS']
+const OUTCOMES: readonly PytestOutcome[] = ['PASSED', 'FAILED', 'ERROR', 'SKIPPED', 'XFAIL', 'XPASS']
 
-const isOutcome = (text: string | undefined): text is Outcome => OUTCOMES.some((outcome) => outcome === text)
+const isOutcome = (text: string | undefined): text is PytestOutcome => OUTCOMES.some((outcome) => outcome === text)
 
 /** Parses all results. A teardown error adds a second line for the test, which overrides the first. */
-export const outcomesOf = (lines: readonly string[]): Outcomes =>
+export const outcomesOf = (lines: readonly string[]): PytestOutcomes =>
   new Map(lines.map(outcomeOf).filter((outcome) => outcome !== undefined))
 
 /** Returns the location in the test and the first error line from the report of `pytest --tb=short`, if it has them. */
@@ -48,11 +48,11 @@ export const causeOf = (report: string, test: string): string => {
 }
 
 /** Formats the results as one line per test, sorted by name. */
-export const linesOf = (outcomes: Outcomes): readonly string[] =>
+export const linesOf = (outcomes: PytestOutcomes): readonly string[] =>
   [...outcomes].map(([test, outcome]) => `${test} ${outcome}`).toSorted()
 
 /** Merges two runs. A test counts as failed if it failed in either run, so zab does not have to pass flaky tests. */
-export const merge = (earlier: Outcomes, latest: Outcomes): Outcomes =>
+export const merge = (earlier: PytestOutcomes, latest: PytestOutcomes): PytestOutcomes =>
   new Map(
     [...earlier, ...latest].filter(
       ([test, outcome]) => outcome !== 'PASSED' || (earlier.get(test) ?? outcome) === outcome,
@@ -60,7 +60,11 @@ export const merge = (earlier: Outcomes, latest: Outcomes): Outcomes =>
   )
 
 /** Classifies the results. An expected test that did not run counts as failed. */
-export const compare = (apache: Outcomes, ours: Outcomes, differences: readonly KnownDifference[]): Comparison => {
+export const compare = (
+  apache: PytestOutcomes,
+  ours: PytestOutcomes,
+  differences: readonly KnownDifference[],
+): Comparison => {
   const expected = [...apache].filter(([, outcome]) => outcome === 'PASSED').map(([test]) => test)
   const known = new Set(differences.flatMap(({ tests }) => tests))
   const passes = (test: string): boolean => ours.get(test) === 'PASSED'

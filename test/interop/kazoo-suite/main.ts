@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util'
 import { EXIT } from '../../../tools/cli/exit-code.js'
 import { makeProgressLine } from '../../../tools/cli/progress-line.js'
 import { build } from '../../support/server-process.js'
-import type { Outcome, Outcomes } from './compare.js'
+import type { PytestOutcome, PytestOutcomes } from './compare.js'
 import { causeOf, compare, linesOf, merge, outcomesOf } from './compare.js'
 import { knownDifferences } from './known-differences.js'
 import { runPytest } from './pytest.js'
@@ -25,7 +25,7 @@ const printLine = (text: string): void => void process.stdout.write(`${text}\n`)
 
 const fileOf = (test: string): string => test.slice(0, test.indexOf('::'))
 
-const readRecord = (): Outcomes => outcomesOf(existsSync(RECORD) ? readFileSync(RECORD, 'utf8').split('\n') : [])
+const readRecord = (): PytestOutcomes => outcomesOf(existsSync(RECORD) ? readFileSync(RECORD, 'utf8').split('\n') : [])
 
 /** Limits the output, because every test fails if the servers do not start. */
 const MAX_SHOWN = 80
@@ -37,8 +37,8 @@ const show = (title: string, tests: readonly string[]): void => {
 }
 
 const checkOutcomes = (
-  expected: Outcomes,
-  ours: Outcomes,
+  expected: PytestOutcomes,
+  ours: PytestOutcomes,
   isChosen: (test: string) => boolean,
   report: string,
 ): boolean => {
@@ -70,8 +70,8 @@ const main = async (): Promise<number> => {
   build()
   const directory = mkdtempSync(join(tmpdir(), 'zab-kazoo-'))
   const progress = makeProgressLine(process.stderr)
-  const ours = new Map<string, Outcome>()
-  const onOutcome = (test: string, outcome: Outcome): void => {
+  const ours = new Map<string, PytestOutcome>()
+  const onOutcome = (test: string, outcome: PytestOutcome): void => {
     ours.set(test, outcome)
     progress.tick(() => `kazoo's tests: ${ours.size} of ${expected.size}`)
   }

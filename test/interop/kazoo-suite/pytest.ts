@@ -9,7 +9,7 @@ import { apacheClassPath } from '../../support/apache.js'
 import { PYTHON } from '../../support/kazoo.js'
 import { freePorts } from '../../support/ports.js'
 import type { Kind } from '../../support/server-process.js'
-import type { Outcome } from './compare.js'
+import type { PytestOutcome } from './compare.js'
 import { outcomeOf } from './compare.js'
 
 /** kazoo's harness needs the server version and the Apache ZooKeeper class path. */
@@ -27,7 +27,7 @@ export interface Run {
   /** The directory for the logs of pytest, kazoo and the servers. */
   readonly directory: string
   readonly limitMs: number
-  readonly onOutcome: (test: string, outcome: Outcome) => void
+  readonly onOutcome: (test: string, outcome: PytestOutcome) => void
 }
 
 /** kazoo reserves ten consecutive ports for each of its three servers. */

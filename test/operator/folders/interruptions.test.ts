@@ -12,7 +12,7 @@ import {
   revokeClient,
 } from '../../../src/operator/folders/commands.js'
 import { createEnsemble, createPlaintextEnsemble } from '../../../src/operator/folders/create.js'
-import type { Outcome } from '../../../src/operator/folders/refusal.js'
+import type { OrRefusal } from '../../../src/operator/folders/refusal.js'
 import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
 import { withoutRevocations } from '../../../src/configuration/revocations.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
@@ -67,7 +67,7 @@ const RECOVERIES: readonly ((disk: SimulatedDisk, seed: number) => SimulatedDisk
   (disk, seed) => disk.restart(keepSome(seed)),
 ]
 
-type Command = (mine: Workstation) => Promise<Outcome<unknown>>
+type Command = (mine: Workstation) => Promise<OrRefusal<unknown>>
 
 it.each<readonly [string, () => Promise<Workstation>, Command]>([
   ['the first zab init', empty, (mine) => mine.create()],

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import type { ApiRun } from '../../../oracle/api/assessment.js'
 import { assess, withHabitsAsViolations } from '../../../oracle/api/assessment.js'
 import { parseKnownDifferences, renderKnownDifferences } from '../../../oracle/api/known-differences.js'
-import type { Difference, Outcome } from '../../../oracle/api/result.js'
+import type { CheckOutcome, Difference } from '../../../oracle/api/result.js'
 import { messageWith } from '../../support/messages.js'
 
 const violation = (id: string, scenarios: readonly string[] = [], rule = ''): Difference => ({
@@ -58,7 +58,7 @@ describe('a file of known differences', () => {
 })
 
 describe('the assessment of a run', () => {
-  const runOf = (outcomes: Readonly<Record<string, Outcome>>, ...differences: readonly Difference[]): ApiRun => ({
+  const runOf = (outcomes: Readonly<Record<string, CheckOutcome>>, ...differences: readonly Difference[]): ApiRun => ({
     scenarios: Object.entries(outcomes).map(([name, outcome]) => ({ name, outcome })),
     differences,
     unsupported: [],
@@ -66,7 +66,7 @@ describe('the assessment of a run', () => {
     notes: [],
     reasons: [],
   })
-  const passed: Outcome = { kind: 'Passed' }
+  const passed: CheckOutcome = { kind: 'Passed' }
   const known = new Map(Object.entries({ listed: ['x', 'generated [multi+watch]'], anywhere: [] }))
 
   it.each([
@@ -101,7 +101,7 @@ describe('the assessment of a run', () => {
     expect(assess({ ...runOf({ y: passed }), clients: new Map() }, known).absent).toEqual(['anywhere'])
   })
 
-  it.each<Readonly<Record<string, Outcome>>>([
+  it.each<Readonly<Record<string, CheckOutcome>>>([
     {},
     { x: { kind: 'NotSupported', features: ['multi'] } },
     { x: passed, y: { kind: 'NotRun', reason: 'interrupted' }, z: { kind: 'NotRun', reason: 'interrupted' } },

@@ -23,7 +23,7 @@ export interface GrowthOptions extends Pick<BenchOptions, 'dataDir' | 'progress'
   readonly filters: readonly string[]
 }
 
-export type Outcome =
+export type RowOutcome =
   ({ readonly kind: 'WithinLimit' | 'AboveLimit' } & Figures) | { readonly kind: 'Failed'; readonly problem: string }
 
 export interface RowLabel extends Pick<Row, 'feature' | 'unit' | 'usual'> {
@@ -31,7 +31,7 @@ export interface RowLabel extends Pick<Row, 'feature' | 'unit' | 'usual'> {
 }
 
 export interface GrowthReport {
-  readonly rows: readonly (RowLabel & { readonly outcome: Outcome })[]
+  readonly rows: readonly (RowLabel & { readonly outcome: RowOutcome })[]
 }
 
 export const titleOf = (row: RowLabel): string => `${row.interface} ${row.feature}`
@@ -67,7 +67,7 @@ const takeSample = async (row: RowLabel, { dataDir, stop }: GrowthOptions): Prom
 }
 
 /** Takes one sample, and more if it is above the limit, so that one disturbed sample does not report a row. */
-export const judgeRow = async (sample: () => Promise<Sample>): Promise<Outcome> => {
+export const judgeRow = async (sample: () => Promise<Sample>): Promise<RowOutcome> => {
   try {
     const samples = [await sample()]
     if (!isWithinLimit(figuresOf(samples))) while (samples.length < SAMPLES_ABOVE_LIMIT) samples.push(await sample())

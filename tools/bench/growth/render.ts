@@ -5,14 +5,14 @@ import type { Machine } from '../machine.js'
 import { showMachine } from '../machine.js'
 import type { Growth } from './growth.js'
 import { MAX_GROWTH } from './growth.js'
-import type { GrowthReport, Outcome } from './measure-rows.js'
+import type { GrowthReport, RowOutcome } from './measure-rows.js'
 import { titleOf } from './measure-rows.js'
 
 const LEGEND = 'Each resource has its cost at the usual size, and its growth at ten times that size.'
 
 const showGrowth = ({ factor, usual }: Growth): readonly string[] => [showCount(usual), `×${factor.toFixed(1)}`]
 
-const cellsOf = (outcome: Outcome): readonly string[] =>
+const cellsOf = (outcome: RowOutcome): readonly string[] =>
   outcome.kind === 'Failed' ? ['failed', '-', '-', '-'] : [outcome.cpuMs, outcome.peakMiB].flatMap(showGrowth)
 
 /** Returns the header and the rows. Only the first row of an interface names it. */

@@ -13,7 +13,7 @@ import {
 } from '../../../src/operator/folders/commands.js'
 import { createEnsemble, createPlaintextEnsemble } from '../../../src/operator/folders/create.js'
 import { FILES, type Layout, locationOf } from '../../../src/operator/folders/layout.js'
-import { type Outcome, refuse } from '../../../src/operator/folders/refusal.js'
+import { type OrRefusal, refuse } from '../../../src/operator/folders/refusal.js'
 import { addressesIn, type ExistingEnsemble, type LiveMembers } from '../../../src/operator/folders/roster.js'
 import { makeEnsembleId, makeSessionSecret } from '../../../src/operator/folders/secrets.js'
 import { parseServerSpecs, type ServerSpec, TLS_CLIENT_PORT } from '../../../src/operator/folders/server-specs.js'
@@ -49,7 +49,7 @@ export interface InitOptions extends Layout {
 }
 
 /** Performs the task that the options name. */
-export const init = async (options: InitOptions): Promise<Outcome<InitReport>> => {
+export const init = async (options: InitOptions): Promise<OrRefusal<InitReport>> => {
   const { application, forRestore, hosts = '', insecureLoopback, observerHosts, out, renew, revoke } = options
   const [task, other] = [
     renew && '--renew',
@@ -80,11 +80,11 @@ export const init = async (options: InitOptions): Promise<Outcome<InitReport>> =
       )
 }
 
-const reported = async (task: Promise<Outcome<Written>>, report: (written: Written) => InitReport) =>
+const reported = async (task: Promise<OrRefusal<Written>>, report: (written: Written) => InitReport) =>
   map((written: Written): InitReport => ({ ...report(written), notes: written.notes }))(await task)
 
 /** The servers get the settings of `zab start`. */
-const createPlaintext = async (specs: readonly ServerSpec[], layout: Layout): Promise<Outcome<InitReport>> => {
+const createPlaintext = async (specs: readonly ServerSpec[], layout: Layout): Promise<OrRefusal<InitReport>> => {
   const remote = specs.find(({ host }) => !isLoopbackHost(host))
   if (remote !== undefined)
     return refuse(

@@ -23,7 +23,7 @@ import { dataFile, filesOn, historyOn, neededOn } from './directory.js'
 import { drawEntry, type ServerSettings, type Settings, withVoters } from './setup.js'
 
 /** `Whole` means with exactly the promised epochs and history. */
-export type Outcome = 'Whole' | 'Incomplete' | 'Refused'
+export type StartResult = 'Whole' | 'Incomplete' | 'Refused'
 
 /** A copy of a complete server's disk, which a mishap may change. */
 export interface Scene {
@@ -42,7 +42,7 @@ export interface Scene {
 
 export interface Mishap {
   readonly what: string
-  readonly allowed: readonly Outcome[]
+  readonly allowed: readonly StartResult[]
   /** What an incomplete server may have forgotten. By default, it keeps its promise. */
   readonly harm?: Harm
   /** Present if the server starts with other settings. */
@@ -61,7 +61,7 @@ export interface Mishap {
 type Draw = (scene: Scene) => Mishap | undefined | Promise<Mishap | undefined>
 
 /** A standalone server has no peer to repair it. */
-const lossOf = ({ decidesAlone }: Settings): Outcome => (decidesAlone ? 'Refused' : 'Incomplete')
+const lossOf = ({ decidesAlone }: Settings): StartResult => (decidesAlone ? 'Refused' : 'Incomplete')
 
 /** The id that a restore gives an ensemble, with an epoch that no solo run reaches. */
 const RESTORED_ID = 'restored-900000-0123abcd-4567ef01'

@@ -8,7 +8,7 @@ import { loseUnsynced, type SimulatedDisk } from '../../system/disk.js'
 import type { Harm, PromisedDisk, Recovered } from '../contract/promised-disk.js'
 import { findBrokenPromise, findMisreportedLoss } from '../contract/promised-disk.js'
 import { dataFile, filesOn, findDestroyed, historyOn } from './directory.js'
-import type { Mishap, Outcome, Scene } from './mishaps.js'
+import type { Mishap, Scene, StartResult } from './mishaps.js'
 import { type Bench, StorageProcess } from './storage-process.js'
 
 /** Requires that a start has found the promised state, or admits a loss that the harm explains. */
@@ -17,7 +17,7 @@ export const checkStart = ({ fail, logs }: Bench, promised: PromisedDisk, found:
   if (problem !== undefined) fail('RECOVERABLE', `starts with ${problem}`)
 }
 
-const DESCRIPTIONS: Readonly<Record<Outcome, string>> = {
+const DESCRIPTIONS: Readonly<Record<StartResult, string>> = {
   Whole: 'starts as a complete server',
   Incomplete: 'starts as an incomplete server',
   Refused: 'refuses to start',
@@ -28,7 +28,7 @@ export const checkMishap = async (
   bench: Bench,
   scene: Scene,
   mishap: Mishap,
-): Promise<{ readonly outcome: Outcome; readonly disk: SimulatedDisk }> => {
+): Promise<{ readonly outcome: StartResult; readonly disk: SimulatedDisk }> => {
   const { allowed, durable = scene.durable, isLockFull, remedy, settings = scene.settings } = mishap
   const promised = { durable, unsynced: [] }
   scene.disk.writeBack()
@@ -60,7 +60,7 @@ const checkState = (bench: Bench, promised: PromisedDisk, found: Recovered, { bl
 
 /** Files that a server does not use may be the last copy of a write (RECV-15.2). */
 const findWrongFiles = (
-  outcome: Outcome,
+  outcome: StartResult,
   { blank, mayDefer = false }: Mishap,
   before: SimulatedDisk,
   after: SimulatedDisk,

@@ -13,7 +13,7 @@ import { ZERO } from '../../../core/zxid.js'
 import { errorLines, showError } from '../../../text/configuration-error.js'
 import { type Contents, folderIdsIn, textIn } from '../contents.js'
 import { folderOf, serverFileOf, SYSTEMD_PATHS } from '../layout.js'
-import { type Outcome, refuse } from '../refusal.js'
+import { type OrRefusal, refuse } from '../refusal.js'
 import {
   adoptedServerOf,
   type ExistingEnsemble,
@@ -33,7 +33,7 @@ export interface Folder {
 }
 
 /** Parses the zoo.cfg of each of these servers that has one. */
-export const readFolders = (contents: Contents, ids: readonly ServerId[]): Outcome<readonly Folder[]> =>
+export const readFolders = (contents: Contents, ids: readonly ServerId[]): OrRefusal<readonly Folder[]> =>
   traverseArray(([id, bytes]: readonly [ServerId, Uint8Array]) => readFolder(contents, id, bytes))(
     ids.flatMap((id) => {
       const bytes = contents.files.get(serverFileOf(id, 'zooCfg'))
@@ -41,7 +41,7 @@ export const readFolders = (contents: Contents, ids: readonly ServerId[]): Outco
     }),
   )
 
-const readFolder = ({ out }: Contents, id: ServerId, bytes: Uint8Array): Outcome<Folder> => {
+const readFolder = ({ out }: Contents, id: ServerId, bytes: Uint8Array): OrRefusal<Folder> => {
   const file = path.join(out, serverFileOf(id, 'zooCfg'))
   const read = editableOf(bytes, file)
   if (isLeft(read)) return refuse('unusable', showError(read.left))

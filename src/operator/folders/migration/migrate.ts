@@ -16,7 +16,7 @@ import { type Contents, folderIdsIn, textIn, trustIn } from '../contents.js'
 import { FILES, serverFileOf } from '../layout.js'
 import { type Folder, readFolders, usesSystemdPaths, withLinesOf } from './members.js'
 import { checksumOfValues, editedSettings, oldStampIn } from './settings.js'
-import { type Outcome, refuse } from '../refusal.js'
+import { type OrRefusal, refuse } from '../refusal.js'
 import { emptyEnsemble, type ExistingEnsemble, filedServersIn, highestOf, serverIn } from '../roster.js'
 import { isRosterKey, valuesIn } from '../settings.js'
 import type { Recorded, Source } from '../source.js'
@@ -41,7 +41,7 @@ export const oldRosterIn = (text: string) => {
 }
 
 /** Returns the source with all edits. Without a roster, all folders count as edited. */
-export const migrate = (contents: Contents, stored: OldRecorded | undefined): Outcome<Source> => {
+export const migrate = (contents: Contents, stored: OldRecorded | undefined): OrRefusal<Source> => {
   const ids = folderIdsIn(contents).filter((id) => !stored || serverIn(stored.ensemble, id)?.standing !== 'removed')
   const folders = readFolders(contents, ids)
   if (isLeft(folders)) return folders
@@ -71,7 +71,7 @@ const editedEnsemble = (
   stored: OldRecorded | undefined,
   folders: readonly Folder[],
   contents: Contents,
-): Outcome<ExistingEnsemble> => {
+): OrRefusal<ExistingEnsemble> => {
   const { out } = contents
   if (stored === undefined && folders.length === 0)
     return refuse(
@@ -107,7 +107,7 @@ const checksumOfLines = (text: string): string => {
   )
 }
 
-const lastIdIn = (contents: Contents): Outcome<ServerId> => {
+const lastIdIn = (contents: Contents): OrRefusal<ServerId> => {
   const file = path.join(contents.out, FILES.lastId)
   const text = checkEncoding(textIn(contents, FILES.lastId) ?? '0', file)
   if (isLeft(text)) return refuse('unusable', showError(text.left))

@@ -5,7 +5,7 @@ import type { Entry } from '../../../text/properties.js'
 import { type Contents, textIn } from '../contents.js'
 import { FILES, serverFileOf } from '../layout.js'
 import type { Folder } from './members.js'
-import { type Outcome, refuse } from '../refusal.js'
+import { type OrRefusal, refuse } from '../refusal.js'
 import { type ExistingEnsemble, filedServersIn, type KnownServer, type Roster, serversWith } from '../roster.js'
 import {
   differingKeys,
@@ -47,7 +47,7 @@ export const editedSettings = (
   ensemble: ExistingEnsemble,
   folders: readonly Folder[],
   contents: Contents,
-): Outcome<Values> => {
+): OrRefusal<Values> => {
   const file = path.join(contents.out, FILES.settings)
   const text = textIn(contents, FILES.settings)
   const filed = filedServersIn(ensemble).flatMap((server) =>
@@ -80,7 +80,7 @@ export const editedSettings = (
 }
 
 /** With edits on both sides, a difference does not show which value is the new one. */
-const refuseClash = ({ out }: Contents, { server, values }: Wish, derived: Values): Outcome<never> =>
+const refuseClash = ({ out }: Contents, { server, values }: Wish, derived: Values): OrRefusal<never> =>
   refuse(
     'unusable',
     `${path.join(out, serverFileOf(server.member.id, 'zooCfg'))} and ${path.join(out, FILES.settings)} have both changed, and ` +
