@@ -184,8 +184,7 @@ module.exports = {
     {
       name: 'world-without-checkers',
       severity: 'error',
-      comment:
-        'simulation/world may not import a checker, even indirectly. Attach it in simulation/checks/checked-world.ts.',
+      comment: 'simulation/world may not import a checker, even indirectly. Add it to simulation/checks/table.ts.',
       from: { path: '^simulation/world/' },
       to: {
         path: ['^simulation/(checks|refinement)/', '^model/consistency/', '^(spec|proofs)/'],

@@ -19,7 +19,7 @@ const SPARE_COUNTERS = 1_000_000
 
 /** Waits until all members serve. Then crashes the leader, and shuts down its successor. */
 export const checkFailover = (world: CheckedWorld, options: WorldOptions): void => {
-  if (options.hasBudgets !== true || options.failover !== true) return
+  if (options.checks?.budgets !== true || options.failover !== true) return
   waitForRecovery(world)
   const first = world.isRecovering() ? undefined : planFailover(world, options)
   if (first === undefined) return

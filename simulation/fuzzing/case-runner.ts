@@ -12,12 +12,12 @@ import { schedules } from '../schedules/schedules.js'
 import { faultNames, hostFaultNames } from '../world/faults.js'
 import { seedOfCase } from '../world/random.js'
 import type { Scenario } from '../world/scenario/scenario.js'
-import { instrument, NO_PROGRESS, progressOf } from './campaign.js'
+import { NO_PROGRESS } from './campaign.js'
 import type { Case, DrawOptions } from './cases.js'
 import { DEFAULT_SERVERS } from './fuzz.js'
 import type { Level } from './levels.js'
+import { measure } from './measure.js'
 import type { FuzzSetup } from './subject.js'
-import { makeCountingChecker } from './subject.js'
 import type { Tally } from './tally.js'
 import { NO_TALLY } from './tally.js'
 
@@ -60,11 +60,11 @@ export const makeCaseRunner = (target: FuzzSetup, options: DrawOptions): CaseRun
         const run = await runHostSchedule(schedule)
         return { run, tally: hostTallyOf(run) }
       }
-      const { execute, tallyOf } = instrumentWorld(target)
+      const { execute, tally } = measure(target.subject)
       const run = execute(schedule)
-      return { run, tally: tallyOf(run) }
+      return { run, tally: tally() }
     },
-    emptyTally: (level) => (level === 'world' ? instrumentWorld(target).tallyOf(undefined) : hostTallyOf(undefined)),
+    emptyTally: (level) => (level === 'world' ? measure(target.subject).tally() : hostTallyOf(undefined)),
   }
 }
 
@@ -76,19 +76,6 @@ const withTiming = (options: Scenario['options'], timingSeed: number): Scenario[
   ...options,
   seed: (options.seed % SETTINGS_IN_SEED) + SETTINGS_IN_SEED * (timingSeed % TIMINGS),
 })
-
-/** Prepares one run of the world, with counters that start at zero. */
-const instrumentWorld = ({ subject }: FuzzSetup) => {
-  const countingChecker = makeCountingChecker()
-  const { execute, reached } = instrument({ subject, countingChecker })
-  const tallyOf = (run: Run | undefined): Tally => ({
-    progress: run === undefined ? NO_PROGRESS : progressOf(run),
-    levels: { world: run === undefined ? 0 : 1 },
-    checkedRuns: countingChecker.checkedRuns(),
-    reached: reached(),
-  })
-  return { execute, tallyOf }
-}
 
 const hostTallyOf = (run: HostRun | undefined): Tally => ({
   progress:
@@ -115,7 +102,7 @@ const constraintsOf = (
   { fixed, subject, bug }: FuzzSetup,
   { servers = DEFAULT_SERVERS, observers, clients, faults }: DrawOptions,
 ): ScheduleConstraints => {
-  const failover = subject.hasBudgets === true && faults.includes('crash') && faults.includes('slowDisk')
+  const failover = subject.checks?.budgets === true && faults.includes('crash') && faults.includes('slowDisk')
   return {
     voters: servers,
     observers,

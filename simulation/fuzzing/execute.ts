@@ -2,32 +2,25 @@
 import type { Rules } from '../../src/core/rules.js'
 import type { Command } from '../world/command.js'
 import type { Program } from '../world/machines/node.js'
-import type { Checker, WorldOptions } from '../world/options.js'
+import type { Checker, CheckSelection, WorldOptions } from '../world/options.js'
 import type { Run } from '../checks/schedule.js'
 import { runSchedule } from '../checks/schedule.js'
 
-/** The server implementation under test and its checkers. */
+/** The server implementation under test and its checks. */
 export interface FuzzTarget {
   /** Defaults to the real server. Pass a mutant to inject a bug. */
   readonly program?: Program
   readonly rules?: Rules
-  /** See `WorldOptions`. */
-  readonly hasBudgets?: boolean
-  readonly checkers?: readonly Checker[]
-  /** Follow the other checkers in every run. */
-  readonly lastCheckers?: readonly Checker[]
+  /** Take precedence over the checks that the options of a run select. */
+  readonly checks?: CheckSelection
 }
 
-/** Returns a function that runs a schedule against the target. `monitors` watch every run, after its checkers. */
+/** Returns a function that runs a schedule against the target. `monitors` replace those in the schedule's options. */
 export const makeExecutor =
-  (target: FuzzTarget, monitors: readonly Checker[] = []) =>
-  (options: WorldOptions, commands: readonly Command[]): Run => {
-    const { program, rules, checkers, lastCheckers = [], hasBudgets } = target
-    const targetOptions: WorldOptions = {
-      ...options,
-      ...(hasBudgets === undefined ? {} : { hasBudgets }),
-      ...(rules === undefined ? {} : { rules }),
-      checkers: [...(checkers ?? options.checkers ?? []), ...lastCheckers, ...monitors],
-    }
-    return runSchedule(targetOptions, commands, program)
-  }
+  ({ program, rules, checks }: FuzzTarget, monitors: readonly Checker[] = []) =>
+  (options: WorldOptions, commands: readonly Command[]): Run =>
+    runSchedule(
+      { ...options, ...(rules && { rules }), checks: { ...options.checks, ...checks }, monitors },
+      commands,
+      program,
+    )

@@ -1,5 +1,5 @@
 /** The search of `zab fuzz`: runs a campaign until a schedule fails or the budget ends, and shrinks the failure. */
-import type { CampaignCoverage, Progress, Shard } from './campaign.js'
+import type { CampaignCoverage, CheckedRuns, Progress, Shard } from './campaign.js'
 import type { HostRun } from '../host/run-schedule.js'
 import { runHostSchedule } from '../host/run-schedule.js'
 import type { HostSchedule } from '../host/schedule/schedule.js'
@@ -9,7 +9,6 @@ import { shrinkRun } from '../schedules/simplify.js'
 import type { AnyFault } from '../world/faults.js'
 import type { CheckedSchedule, Schedule } from '../checks/schedule.js'
 import type { Level } from './levels.js'
-import type { CheckedRuns } from './subject.js'
 
 export interface FuzzOptions {
   /** The time limit in milliseconds. It is infinite if only `cases` limits the run. */

@@ -1,6 +1,6 @@
 /**
  * Runs a schedule against whole production servers, and reports the result. runner.ts checks what their users can see.
- * Replication hides one server's mistakes from its users, so checks/contract also checks every step inside each server.
+ * Replication hides one server's mistakes from its users, so checks/table.ts also checks every step inside each server.
  */
 import type { ServerId } from '../../src/core/configuration.js'
 import type { RunReport } from '../checks/report.js'
@@ -8,14 +8,11 @@ import { checkWithZxids } from '../../model/consistency/check.js'
 import { checkFreshness } from '../../model/consistency/checkers/freshness.js'
 import { showCall } from '../../model/consistency/history/history.js'
 import { all } from '../../model/consistency/verdict.js'
-import { checkKnowledge } from '../checks/knowledge/knowledge.js'
-import { checkSenders } from '../checks/senders/senders.js'
 import { syncSituations, watchSyncs } from '../checks/sync-situations.js'
 import { diagram } from '../world/reports/diagram.js'
 import { hashOf } from '../world/reports/fingerprint.js'
 import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
-import { checkContract } from './checks/contract/contract.js'
 import { LOSS_EXCUSES } from './checks/contract/old-disks.js'
 import { runSolo } from './checks/storage/solo.js'
 import { Ensemble } from './ensemble/ensemble.js'
@@ -26,11 +23,12 @@ import { PROCEDURES, type Procedures } from './operator/procedures.js'
 import { Bench, type Trials } from './ports/bench.js'
 import { tryPorts } from './ports/trials.js'
 import { SimulatedNetwork } from './system/network.js'
-import { checkOldPasswords } from './checks/passwords.js'
 import { RunLog } from './ensemble/run-log.js'
 import type { HostSchedule } from './schedule/schedule.js'
 import type { HostPatch } from './ensemble/server.js'
 import { Runner } from './runner.js'
+import { selectCheckers } from '../checks/named-checks.js'
+import { HOST_CHECKS, type HostChecker, type HostCheckSelection } from './checks/table.js'
 
 export interface HostRun {
   /** The schedule without the commands that a violation has prevented. It replays this run. */
@@ -48,14 +46,13 @@ export interface HostRun {
 /**
  * Runs the commands and the final phase, ends all faults and checks the ensemble. The result depends only on the arguments.
  * Only one run may be active in a process.
- * @param view `outside` omits the checks inside the servers, which would preempt a test of the other checks.
- *   `contract` omits only the checks of senders and of knowledge, for example for a test that forges packets.
+ * @param checks omits or replaces some of the checks in checks/table.ts
  * @param injected the operator's procedures that have an injected bug
  */
 export const runHostSchedule = async (
   schedule: HostSchedule,
   patch?: HostPatch,
-  view: 'inside' | 'contract' | 'outside' = 'inside',
+  checks?: HostCheckSelection,
   injected: Partial<Procedures> = {},
 ): Promise<HostRun> => {
   const loop = new EventLoop(schedule.seed)
@@ -66,10 +63,7 @@ export const runHostSchedule = async (
   network.onFirewallDrop = (from, to, port) =>
     log.note('helpful', `a firewall drops a packet from ${from.name} to ${to.name} on an old connection (port ${port})`)
   const clients = network.addNode('client')
-  if (view !== 'outside') ensemble.hooks.push(checkContract(ensemble))
-  for (const check of view === 'inside' ? [checkSenders, checkKnowledge] : [])
-    ensemble.hooks.push(check(schedule, (clause, what) => log.report(clause, what)))
-  ensemble.hooks.push(checkOldPasswords(ensemble))
+  for (const checker of selectCheckers<HostChecker>(HOST_CHECKS, checks)) ensemble.hooks.push(checker(ensemble))
   ensemble.hooks.push({ beforeEffects: watchSyncs((situation) => log.reach(syncSituations[situation])) })
   const procedures = { ...PROCEDURES, ...injected }
   const operator = schedule.isGenerated && new MemberOperator(ensemble, procedures)

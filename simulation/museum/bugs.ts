@@ -1,6 +1,5 @@
 /** Historical replication bugs of Apache ZooKeeper, as mutants. The ids refer to its issue tracker. */
 import type { Bug } from './bug.js'
-import { checkVotes } from '../checks/elections.js'
 import { faults } from '../bugs/catalogue.js'
 
 /** A committed window small enough that most synchronizations need a snapshot. */
@@ -113,7 +112,7 @@ export const bugs = {
       ...faults['server ids decide between equal zxids of different epochs'],
       options: { voters: 5 },
       schedule: 'frequentElections',
-      checker: checkVotes,
+      checks: { votes: true },
     },
   },
   'ZK-1514': {

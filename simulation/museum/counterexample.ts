@@ -5,13 +5,12 @@
  * allows each step of each server.
  */
 import type { Command } from '../world/command.js'
-import type { Checker } from '../world/options.js'
+import type { Checker, CheckSelection } from '../world/options.js'
 import type { Run } from '../checks/schedule.js'
 import { runSchedule } from '../checks/schedule.js'
 import { refinement } from '../refinement/refinement.js'
 import type { Variation } from './bug.js'
-import { checkElections } from '../checks/elections.js'
-import { worldOf } from './variation-world.js'
+import { checksOf, worldOf } from './variation-world.js'
 
 export interface BugCounterexample {
   /** The simulator's seed, which determines delays and all other random choices. */
@@ -49,19 +48,18 @@ export const replay = (
       violation ??= what
       if (checkedBy === 'all') report(id, what)
     })
-  const run = runChecked(variation, seed, commands, [recordingChecker], isRecorded)
+  const run = runChecked(variation, seed, commands, { refinement: recordingChecker }, isRecorded)
   return { run, violation }
 }
 
-/** Runs one schedule with the simulator checks, the election checks, the mutant's checker and `checkers`. */
+/** Runs one schedule with the museum's checks for the mutant, and with `checks`. */
 export const runChecked = (
   variation: Variation,
   seed: number,
   commands: readonly Command[],
-  checkers: readonly Checker[] = [],
+  checks: CheckSelection = {},
   isRecorded = false,
 ): Run => {
-  const own = variation.checker === undefined ? [] : [variation.checker]
-  const options = { ...worldOf(variation, seed), checkers: [checkElections, ...own, ...checkers], isRecorded }
+  const options = { ...worldOf(variation, seed), checks: { ...checksOf(variation), ...checks }, isRecorded }
   return runSchedule(options, commands, variation.program)
 }

@@ -1,7 +1,7 @@
 /** Fuzzes a mutant with random schedules until a check fails. */
 import { seedOfCase } from '../world/random.js'
 import { drawCommands } from '../schedules/workloads/workloads.js'
-import type { Checker } from '../world/options.js'
+import type { CheckSelection } from '../world/options.js'
 import type { Run } from '../checks/schedule.js'
 import type { Variation } from './bug.js'
 import { runChecked } from './counterexample.js'
@@ -13,8 +13,8 @@ export interface FuzzMutantOptions {
   readonly seed: number
   /** The maximum number of schedules to run. */
   readonly schedules: number
-  /** Checkers to run in addition to the simulator and election checks. */
-  readonly checkers?: readonly Checker[]
+  /** Checks to run in addition to the museum's. */
+  readonly checks?: CheckSelection
   /** Called before each schedule. Returning true stops the search. */
   readonly isOver?: () => boolean
 }
@@ -28,12 +28,12 @@ export interface FailingRun {
 /** Returns the first run that exposes the mutant, or undefined if the search reaches its limit. */
 export const fuzzMutant = (
   variation: Variation,
-  { seed, schedules: limit, checkers = [], isOver = () => false }: FuzzMutantOptions,
+  { seed, schedules: limit, checks, isOver = () => false }: FuzzMutantOptions,
 ): FailingRun | undefined => {
   for (let count = 1; count <= limit && !isOver(); count++) {
     const worldSeed = seedOfCase(seed, count - 1)
     const commands = drawCommands(worldOf(variation, worldSeed), variation.schedule)
-    const run = runChecked(variation, worldSeed, commands, checkers)
+    const run = runChecked(variation, worldSeed, commands, checks)
     if (run.violation !== undefined) return { clause: run.violation.clause, run }
   }
   return undefined

@@ -33,13 +33,13 @@ const findShortest = async (
   isOver: () => boolean,
   firstSeed: number,
 ): Promise<BugCounterexample | undefined> => {
-  const checkers = checkedBy === 'all' ? [checkSteps] : []
+  const checks = { refinement: checkedBy === 'all' && checkSteps }
   let best: BugCounterexample | undefined
   for (let seed = firstSeed; seed < firstSeed + MAX_SEARCHES && !isOver(); seed += 1) {
-    const found = fuzzMutant(variation, { seed, schedules: SCHEDULES_PER_SEARCH, checkers, isOver })
+    const found = fuzzMutant(variation, { seed, schedules: SCHEDULES_PER_SEARCH, checks, isOver })
     // Skip exceptions (the check TOTAL), because their stack traces make poor reports.
     if (found === undefined || found.clause === 'TOTAL') continue
-    const execute = ({ options, commands }: Schedule) => runChecked(variation, options.seed, commands, checkers)
+    const execute = ({ options, commands }: Schedule) => runChecked(variation, options.seed, commands, checks)
     // A counterexample stores only the seed and the commands, so the world must not change.
     const { options, commands } = await shrinkRun(found.run, execute, { fixed: found.run.options, isOver })
     if (best === undefined || weightOf(commands) < weightOf(best.commands))

@@ -1,5 +1,5 @@
 /** The simulator options for a mutant. */
-import type { WorldOptions } from '../world/options.js'
+import type { CheckSelection, WorldOptions } from '../world/options.js'
 import type { Bug, Variation } from './bug.js'
 
 /** Returns the simulator options for a mutant. The default is three voters and three clients. */
@@ -12,9 +12,12 @@ export const worldOf = ({ rules, options }: Variation, seed: number): WorldOptio
   ...(rules === undefined ? {} : { rules }),
 })
 
-/** Returns the bug's options, schedule and checker without the bug itself, for use as a control. */
-export const withoutBug = ({ variation: { options, schedule, checker } }: Bug): Variation => ({
+/** Returns the checks that the museum adds to the default ones for a mutant, apart from refinement. */
+export const checksOf = ({ checks }: Variation): CheckSelection => ({ elections: true, ...checks })
+
+/** Returns the bug's options, schedule and checks without the bug itself, for use as a control. */
+export const withoutBug = ({ variation: { options, schedule, checks } }: Bug): Variation => ({
   ...(options === undefined ? {} : { options }),
   ...(schedule === undefined ? {} : { schedule }),
-  ...(checker === undefined ? {} : { checker }),
+  ...(checks === undefined ? {} : { checks }),
 })

@@ -68,13 +68,13 @@ export const reconfiguringSchedule = (seed: number): Schedule => {
   return scheduleOf(options, mix)
 }
 
-/** Runs the schedule until it ends or violates a safety check. `checkers` join the standard ones. */
+/** Runs the schedule until it ends or violates a safety check. `refinement` joins the default checks. */
 export const simulate = (
   { options, commands }: Schedule,
   { rules, program }: Fault,
-  ...checkers: readonly Checker[]
+  refinement: Checker | false = false,
 ): CheckedWorld => {
-  const world = makeCheckedWorld({ ...options, rules, checkers }, program)
+  const world = makeCheckedWorld({ ...options, rules, checks: { refinement } }, program)
   for (const command of commands) world.run(command)
   return world
 }

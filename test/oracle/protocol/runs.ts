@@ -21,7 +21,7 @@ export const run = (variation: Variation, seed: number): Recording => {
   const { recording, observe, program } = makeRecorder(variation.program)
   const commands = drawCommands(options, variation.schedule)
   runSchedule(
-    { ...options, checkers: [onCore(observe)], isUnchecked: true },
+    { ...options, monitors: [onCore(observe)], isUnchecked: true },
     commands.filter(isWithoutDiskDamage),
     program,
   )

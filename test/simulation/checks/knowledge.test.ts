@@ -3,11 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { rewriteEffects, rewriteEvents, rewriteSteps } from '../../../simulation/bugs/fault.js'
 import { grantsWithoutAge } from '../../../simulation/bugs/server-patches.js'
 import * as Patches from '../../../simulation/bugs/session-patches.js'
-import { checkKnowledge } from '../../../simulation/checks/knowledge/knowledge.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { Command } from '../../../simulation/world/command.js'
 import type { Program } from '../../../simulation/world/machines/node.js'
-import type { Checker } from '../../../simulation/world/options.js'
 import type { Packet } from '../../../src/server/packet.js'
 import type { Server } from '../../../src/server/state.js'
 import type { TrackedSession } from '../../../src/server/sessions/tracker.js'
@@ -27,8 +25,8 @@ const COMMANDS: readonly Command[] = [
   ...[wait(300), { kind: 'isolate', server: 1 } as const, wait(6000)],
 ]
 
-const verdictOf = (program: Program | undefined, checkers: readonly Checker[]): string | undefined =>
-  runSchedule({ ...OPTIONS, checkers }, COMMANDS, program).violation?.clause
+const verdictOf = (program: Program | undefined, knowledge: boolean): string | undefined =>
+  runSchedule({ ...OPTIONS, checks: { knowledge } }, COMMANDS, program).violation?.clause
 
 const withState = (change: (server: Server) => Partial<Server>): Program =>
   rewriteSteps((_before, _event, step) => ({ ...step, server: { ...step.server, ...change(step.server) } }))
@@ -95,16 +93,13 @@ const faults: readonly (readonly [name: string, clause: string, program: Program
 
 describe('the check of what servers know', () => {
   it.each(faults)('reports a server that %s, before any client notices', (_name, clause, program) => {
-    expect([verdictOf(program, [checkKnowledge]), verdictOf(program, [])]).toEqual([clause, undefined])
+    expect([verdictOf(program, true), verdictOf(program, false)]).toEqual([clause, undefined])
   })
 
   it('accepts the real server, and one that repeats its questions', () => {
     const repeating = rewriteEffects((effect) =>
       effect.kind === 'Send' && effect.side === 'learner' && isQuestion(effect.packet) ? [effect, effect] : [effect],
     )
-    expect([undefined, repeating].map((program) => verdictOf(program, [checkKnowledge]))).toEqual([
-      undefined,
-      undefined,
-    ])
+    expect([undefined, repeating].map((program) => verdictOf(program, true))).toEqual([undefined, undefined])
   })
 })

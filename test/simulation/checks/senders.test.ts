@@ -28,7 +28,7 @@ const COMMANDS: readonly Command[] = [
 const steps: WorldStep[] = []
 
 beforeAll(() => {
-  const world = makeCheckedWorld({ ...OPTIONS, checkers: [() => ({ beforeEffects: (step) => void steps.push(step) })] })
+  const world = makeCheckedWorld({ ...OPTIONS, monitors: [() => ({ beforeEffects: (step) => void steps.push(step) })] })
   for (const command of COMMANDS) world.run(command)
   // This client never sends a request, so its session expires.
   const connection = world.driver.open(1, { deliver: () => undefined, setPaused: () => undefined })

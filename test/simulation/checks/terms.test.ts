@@ -2,13 +2,11 @@
 import { describe, expect, it } from 'vitest'
 import { countsByOwnTimeouts, keepsLapsedTerms, storesNoTerms } from '../../../simulation/bugs/session-patches.js'
 import { makeCheckedWorld } from '../../../simulation/checks/checked-world.js'
-import { checkKnowledge } from '../../../simulation/checks/knowledge/knowledge.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
-import { checkSenders } from '../../../simulation/checks/senders/senders.js'
 import type { Command } from '../../../simulation/world/command.js'
 import { makeDisk } from '../../../simulation/world/disks/disk.js'
 import type { Program } from '../../../simulation/world/machines/node.js'
-import type { Checker } from '../../../simulation/world/options.js'
+import type { CheckSelection } from '../../../simulation/world/options.js'
 import type { Timeouts } from '../../../simulation/world/timeouts.js'
 import { empty } from '../../../src/service/database.js'
 
@@ -34,8 +32,8 @@ const lockAt = (server: number): readonly Command[] => [
   ...[{ kind: 'request', client: 0, action: { op: 'createEphemeral', path: '/lock', value: 0 } } as const, wait(300)],
 ]
 
-const verdictOf = (commands: readonly Command[], program?: Program, checkers: readonly Checker[] = []) =>
-  runSchedule({ ...OPTIONS, hasBudgets: true, checkers }, commands, program).violation?.clause
+const verdictOf = (commands: readonly Command[], program?: Program, checks: CheckSelection = {}) =>
+  runSchedule({ ...OPTIONS, checks: { ...checks, budgets: true } }, commands, program).violation?.clause
 
 describe('the checks of servers with different timeouts', () => {
   it('report a learner that counts by its own longer timeouts, first for its lease and then by two holders', () => {
@@ -46,16 +44,16 @@ describe('the checks of servers with different timeouts', () => {
       { kind: 'restart', server: 1 },
     ] as const
     const commands = [...changed, ...lockAt(1), { kind: 'isolate', server: 1 }, wait(12_000)] as const
-    expect(verdictOf(commands, countsByOwnTimeouts, [checkKnowledge])).toBe('SESS-7')
+    expect(verdictOf(commands, countsByOwnTimeouts, { knowledge: true })).toBe('SESS-7')
     expect(verdictOf(commands, countsByOwnTimeouts)).toBe('TWO-HOLDERS')
-    expect(verdictOf(commands, undefined, [checkSenders, checkKnowledge])).toBeUndefined()
+    expect(verdictOf(commands, undefined, { senders: true, knowledge: true })).toBeUndefined()
   })
 
   it('report a leader that has forgotten longer terms, first in its NEWLEADER and then by two holders', () => {
     const commands = [...lockAt(3), { kind: 'isolate', server: 3 }, ...restartWith(SHORT, 1, 2), wait(12_000)] as const
-    expect(verdictOf(commands, storesNoTerms, [checkSenders])).toBe('SESS-7')
+    expect(verdictOf(commands, storesNoTerms, { senders: true })).toBe('SESS-7')
     expect(verdictOf(commands, storesNoTerms)).toBe('TWO-HOLDERS')
-    expect(verdictOf(commands, undefined, [checkSenders])).toBeUndefined()
+    expect(verdictOf(commands, undefined, { senders: true })).toBeUndefined()
   })
 
   it('report longer terms in NEWLEADER only once they have lapsed', () => {
@@ -66,11 +64,11 @@ describe('the checks of servers with different timeouts', () => {
       ...restartWith(SHORT, 1),
       wait(500),
     ]
-    expect([11_000, 13_000].map((ms) => verdictOf(rejoinAfter(ms), keepsLapsedTerms, [checkSenders]))).toEqual([
+    expect([11_000, 13_000].map((ms) => verdictOf(rejoinAfter(ms), keepsLapsedTerms, { senders: true }))).toEqual([
       undefined,
       'SESS-7',
     ])
-    expect(verdictOf(rejoinAfter(13_000), undefined, [checkSenders])).toBeUndefined()
+    expect(verdictOf(rejoinAfter(13_000), undefined, { senders: true })).toBeUndefined()
   })
 })
 

@@ -16,13 +16,16 @@ const COMMANDS = [wait, write, wait, ...restart(3), write, ...restart(1)]
 
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1)
 
-const run = (seed: number, checkers: readonly Checker[]) =>
-  runSchedule({ seed, voters: 3, observers: 1, clients: 1, reconfiguration: seed % 2 === 0, checkers }, COMMANDS)
+const run = (seed: number, trials: Checker | boolean) =>
+  runSchedule(
+    { seed, voters: 3, observers: 1, clients: 1, reconfiguration: seed % 2 === 0, checks: { trials } },
+    COMMANDS,
+  )
 
 /** Returns the first violation in a few runs, in which only the copies have the bug. */
 const verdictOf = (program: Program): string | undefined =>
   SEEDS.values()
-    .map((seed) => run(seed, [checkTrials(program)]).violation?.clause)
+    .map((seed) => run(seed, checkTrials(program)).violation?.clause)
     .find((clause) => clause !== undefined)
 
 const overlooks = (change: Partial<Notified>): Program =>
@@ -63,6 +66,6 @@ describe('the trials', { tags: 'gate' }, () => {
   })
 
   it('do not change the run', () => {
-    expect(run(2, [checkTrials()]).world.fingerprint()).toBe(run(2, []).world.fingerprint())
+    expect(run(2, true).world.fingerprint()).toBe(run(2, false).world.fingerprint())
   })
 })

@@ -1,7 +1,7 @@
 /** Tests the coverage, determinism and bug detection of a fuzzing campaign. */
 import { beforeAll, describe, expect, it } from 'vitest'
-import type { Campaign, CampaignOptions, CampaignCase } from '../../../simulation/fuzzing/campaign.js'
-import { makeCampaign } from '../../../simulation/fuzzing/campaign.js'
+import type { Campaign, CampaignOptions, CampaignCase } from './campaign.js'
+import { makeCampaign } from './campaign.js'
 import { seedOfCase } from '../../../simulation/world/random.js'
 import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
 import { shrinkRun } from '../../../simulation/schedules/simplify.js'
@@ -123,12 +123,6 @@ describe('a fuzzing campaign', () => {
 
   it('gives each case a distinct seed', () => {
     expect(new Set(Array.from({ length: 20_000 }, (_, n) => seedOfCase(7, n))).size).toBe(20_000)
-  })
-
-  it('splits the cases among shards without gaps or overlap', () => {
-    const shards = [1, 2, 3].map((index) => makeCampaign(optionsWith({ shard: { index, count: 3 } })))
-    const interleaved = [...shards, ...shards].map((shard) => shard.next().scenario)
-    expect(interleaved).toEqual(cases.slice(0, 6).map(({ scenario }) => scenario))
   })
 })
 

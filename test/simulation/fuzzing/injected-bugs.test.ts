@@ -1,6 +1,6 @@
 /** A targeted workload detects a bug in log replay. */
 import { expect, it } from 'vitest'
-import { makeCampaign } from '../../../simulation/fuzzing/campaign.js'
+import { makeCampaign } from './campaign.js'
 import { faultNames } from '../../../simulation/world/faults.js'
 import { apply } from '../../../src/service/apply.js'
 import { withLastProcessed } from '../../../src/service/database.js'

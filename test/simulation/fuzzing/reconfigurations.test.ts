@@ -1,6 +1,6 @@
 /** The reconfiguration probes need a reconfiguration. campaign.test.ts checks that a default run reaches them. */
 import { describe, expect, it } from 'vitest'
-import { makeCampaign } from '../../../simulation/fuzzing/campaign.js'
+import { makeCampaign } from './campaign.js'
 import { probes } from '../../../simulation/fuzzing/coverage/probes.js'
 import { faultNames } from '../../../simulation/world/faults.js'
 

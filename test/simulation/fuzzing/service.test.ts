@@ -270,7 +270,7 @@ describe('simulations of service features', () => {
 
   it('run the checkers that the fuzz target provides for them', () => {
     const execute = makeExecutor({
-      checkers: [(_, report) => ({ stepped: () => report('ELEC-3', 'injected') })],
+      checks: { votes: (_, report) => ({ stepped: () => report('ELEC-3', 'injected') }) },
     })
     expect(cases.slice(0, 1).map(({ options, commands }) => execute(options, commands).violation?.clause)).toEqual([
       'ELEC-3',

@@ -62,7 +62,7 @@ describe('the schedules of the world with other timeouts', () => {
           resumptions.set(sessionId, new Set(resumptions.get(sessionId)).add(timeoutMs))
         },
       })
-      expect(runSchedule({ ...options, checkers: [monitor] }, commands).violation).toBeUndefined()
+      expect(runSchedule({ ...options, monitors: [monitor] }, commands).violation).toBeUndefined()
       const { tickTimeMs, initLimit, syncLimit } = options.timeouts ?? expect.fail()
       classify({
         ...reached,

@@ -6,6 +6,7 @@ import type { HostCommand, HostSchedule } from '../../../simulation/host/schedul
 import type { ServerEffect } from '../../../src/server/effect.js'
 import { wait, write } from './commands.js'
 import { below, withFiles, withLimits } from './tampering.js'
+import { FROM_OUTSIDE } from './selections.js'
 
 /** A long tick makes the wait for a task cheap. */
 const scheduleOf = (...commands: readonly HostCommand[]): HostSchedule => ({
@@ -14,7 +15,7 @@ const scheduleOf = (...commands: readonly HostCommand[]): HostSchedule => ({
 })
 
 const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<string> =>
-  (await runHostSchedule(schedule, patch, 'outside')).violation?.clause ?? 'held'
+  (await runHostSchedule(schedule, patch, FROM_OUTSIDE)).violation?.clause ?? 'held'
 
 const failedSnapshot = scheduleOf({ kind: 'failFile', server: 1, part: 'saving-snapshot' }, write, wait(1))
 
@@ -63,7 +64,7 @@ describe('the check of background tasks', () => {
   })
 
   it('accepts a snapshot that succeeds after further writes', { tags: 'gate' }, async () => {
-    const { reached, violation } = await runHostSchedule(failedSnapshot, undefined, 'outside')
+    const { reached, violation } = await runHostSchedule(failedSnapshot, undefined, FROM_OUTSIDE)
     expect([violation, reached.has('a failed snapshot is written later')]).toEqual([undefined, true])
   })
 

@@ -13,6 +13,7 @@ import type { HostCommand, HostSchedule } from '../../../simulation/host/schedul
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import { below, onEvents, withLimits, withSockets } from './tampering.js'
+import { FROM_OUTSIDE } from './selections.js'
 
 type Setup = Partial<HostSchedule>
 
@@ -21,7 +22,7 @@ const runOf = (setup: Setup, patch?: HostPatch) =>
   runHostSchedule(
     { level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands: [], final: {}, ...setup },
     patch,
-    'outside',
+    FROM_OUTSIDE,
   )
 
 /** By this simulated time, the ensemble has started. */

@@ -19,6 +19,7 @@ import { type Addition, type Change, newcomerOf, removedBy } from '../../../src/
 import { type MemberRequest, sendRequest } from '../../../src/operator/members/request.js'
 import { askForReports } from '../../../src/operator/survey/access.js'
 import { check, start, stop, wait, write } from './commands.js'
+import { FROM_OUTSIDE } from './selections.js'
 
 const settle = { kind: 'settle' } as const
 const unwritable = { kind: 'failFile', server: 1, part: 'zoo.cfg' } as const
@@ -31,7 +32,7 @@ const member = (action: MemberCommand['action'], rest: Partial<MemberCommand> = 
 /** The checks inside the servers take most of the time, and the campaigns run them. */
 const run = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}, procedures?: Partial<Procedures>) => {
   const base = { level: 'host', seed: 1, voters: 3, observers: 0, joiners: 4, isGenerated: true, settings: [] } as const
-  return runHostSchedule({ ...base, commands, ...setup }, undefined, 'outside', procedures)
+  return runHostSchedule({ ...base, commands, ...setup }, undefined, FROM_OUTSIDE, procedures)
 }
 
 /** Returns the violation or `held`, followed by the codes of the refusals. */

@@ -13,9 +13,11 @@ import { cover } from '../../support/cover.js'
 import { revertsBesideLaggingVoter } from './aims.js'
 import { check, start, stop, wait, write } from './commands.js'
 import { below, onEvents } from './tampering.js'
+import type { HostCheckSelection } from '../../../simulation/host/checks/table.js'
+import { FROM_OUTSIDE } from './selections.js'
 
-const run = (commands: readonly HostCommand[], patch?: HostPatch, view?: 'outside') =>
-  runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands }, patch, view)
+const run = (commands: readonly HostCommand[], patch?: HostPatch, checks?: HostCheckSelection) =>
+  runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands }, patch, checks)
 
 /** Returns the violated clause or `held`, followed by the excuses for a loss that the run has needed. */
 const outcomeOf = async (...request: Parameters<typeof run>): Promise<readonly string[]> => {
@@ -47,7 +49,7 @@ describe('a reverted voter beside a lagging one', { tags: 'gate' }, () => {
 
   it('violates ELEC-16 if it votes, and then loses a write', async () => {
     const patch = below(() => votesWhileOutdated)
-    expect([await outcomeOf(commands, patch), await outcomeOf(commands, patch, 'outside')]).toEqual([
+    expect([await outcomeOf(commands, patch), await outcomeOf(commands, patch, FROM_OUTSIDE)]).toEqual([
       ['ELEC-16'],
       ['LOST-WRITE'],
     ])
@@ -55,7 +57,7 @@ describe('a reverted voter beside a lagging one', { tags: 'gate' }, () => {
 
   it('has an excuse for that loss if the other voter knows no higher floor', async () => {
     const unknown = [learnFloors, save(1), ...lagAndRevert]
-    expect([await outcomeOf(unknown), await outcomeOf(unknown, undefined, 'outside')]).toEqual([
+    expect([await outcomeOf(unknown), await outcomeOf(unknown, undefined, FROM_OUTSIDE)]).toEqual([
       ['held', 'unknownFloor'],
       ['LOST-WRITE'],
     ])
@@ -85,7 +87,7 @@ describe('a healthy disk', { tags: 'gate' }, () => {
     const { violation } = await run(
       commands,
       below(() => raisesFloors),
-      'outside',
+      FROM_OUTSIDE,
     )
     expect(violation).toMatchObject({ clause: 'ALARM', what: expect.stringContaining('1 logs disk.outdated') })
     expect((await outcomeOf(commands))[0]).toBe('held')

@@ -15,6 +15,7 @@ import { limits } from '../../../src/configuration/limits.js'
 import { inFullRun } from '../../support/campaign.js'
 import { check, start, stop, wait, write } from './commands.js'
 import { below, onEvents, rewriteInput, rewriteOutput, withFiles } from './tampering.js'
+import { FROM_OUTSIDE } from './selections.js'
 
 const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedule> = {}): HostSchedule => ({
   level: 'host',
@@ -28,7 +29,7 @@ const scheduleOf = (commands: readonly HostCommand[], setup: Partial<HostSchedul
 
 /** The checks inside a server would report an injected bug first. */
 const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<string> =>
-  (await runHostSchedule(schedule, patch, patch ? 'outside' : 'inside')).violation?.clause ?? 'held'
+  (await runHostSchedule(schedule, patch, patch ? FROM_OUTSIDE : {})).violation?.clause ?? 'held'
 
 /** By this simulated time, the servers have read their zoo.cfg for the first start. */
 const CONFIGURED_MS = 100

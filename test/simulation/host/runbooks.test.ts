@@ -17,6 +17,7 @@ import { type Database, empty } from '../../../src/service/database.js'
 import { writeSynced } from '../../../src/storage/files/file-operations.js'
 import { sampled, sized } from '../../support/campaign.js'
 import { below, withFiles } from './tampering.js'
+import { FROM_OUTSIDE } from './selections.js'
 
 type Runbook = Operation['runbook']
 
@@ -35,11 +36,7 @@ const verdictOf = async (runbook: Runbook, setup: Partial<HostSchedule> = {}, pa
     joiners: 1,
     settings: ['reconfigEnabled=false'],
   } as const
-  const { report, violation } = await runHostSchedule(
-    { ...base, commands, ...setup },
-    patch,
-    patch ? 'outside' : 'inside',
-  )
+  const { report, violation } = await runHostSchedule({ ...base, commands, ...setup }, patch, patch ? FROM_OUTSIDE : {})
   // A runbook that was skipped has another description.
   if (violation === undefined) expect(report.commands).toEqual(commands.map(showHostCommand))
   return violation?.clause ?? 'held'
@@ -97,7 +94,7 @@ it('accepts that a server refuses a leader which has lost unsynced commits', asy
   const commands = [{ kind: 'operate', runbook: 'skipSync', server: 2, operations: 280 }] as const
   let hasRefused = false
   for (let seed = 1; seed <= 30 && !hasRefused; seed += 1) {
-    const { excused, violation } = await runHostSchedule({ ...setup, commands, seed }, undefined, 'outside')
+    const { excused, violation } = await runHostSchedule({ ...setup, commands, seed }, undefined, FROM_OUTSIDE)
     expect(violation).toBeUndefined()
     hasRefused = excused.has('unsyncedCommit')
   }
@@ -176,7 +173,7 @@ it.each<[string, string, Runbook, HostPatch]>([
 const restoreWith = (operation: Partial<Operation>, procedures?: Partial<Procedures>) => {
   const commands = [{ kind: 'operate', runbook: 'restore', server: 3, ...operation }] as const
   const setup = { level: 'host', seed: 1, voters: 3, observers: 0, settings: ['dataLogDir=/log'] } as const
-  return runHostSchedule({ ...setup, commands }, undefined, 'outside', procedures)
+  return runHostSchedule({ ...setup, commands }, undefined, FROM_OUTSIDE, procedures)
 }
 
 it.each(sized<readonly CommandFault['how'][]>(['powerCut'], ['powerCut', 'kill', 'fullDisk']))(
@@ -250,7 +247,7 @@ const restoreGenerated = (procedures?: Partial<Procedures>) => {
     settings: [],
     isGenerated: true,
   } as const
-  return runHostSchedule({ ...setup, commands: [operation] }, undefined, 'outside', procedures)
+  return runHostSchedule({ ...setup, commands: [operation] }, undefined, FROM_OUTSIDE, procedures)
 }
 
 it('accepts the restore of an ensemble from zab init, with one new host', async () => {

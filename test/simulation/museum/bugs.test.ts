@@ -68,7 +68,7 @@ describe('fuzzing', () => {
   })
 
   it.each(needsRefinement)('detects %s with the refinement checker', (id) => {
-    const found = fuzzMutant(catalogue[id].variation, { seed: 1, schedules: 60, checkers: [checkSteps] })
+    const found = fuzzMutant(catalogue[id].variation, { seed: 1, schedules: 60, checks: { refinement: checkSteps } })
     expect(found?.clause).toContain(REFINEMENT)
   })
 

@@ -1,8 +1,8 @@
 /** Generated schedules crash servers halfway through a truncation, which only `isHalfway` in spec/zab.ts allows. */
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { makeCampaign } from '../../../simulation/fuzzing/campaign.js'
-import type { CampaignOptions } from '../../../simulation/fuzzing/campaign.js'
+import { makeCampaign } from '../fuzzing/campaign.js'
+import type { CampaignOptions } from '../fuzzing/campaign.js'
 import { refinement, situations } from '../../../simulation/refinement/refinement.js'
 import { cover } from '../../support/cover.js'
 
@@ -26,7 +26,7 @@ it('reaches such a crash in most schedules, and the specification allows it', { 
   const classify = cover({ isHalfway: 50 })
   const events = new Set<string>()
   const checker = refinement({ count: (event) => events.add(event) })
-  const campaign = makeCampaign({ ...CAMPAIGN, subject: { checkers: [checker] } })
+  const campaign = makeCampaign({ ...CAMPAIGN, subject: { checks: { refinement: checker } } })
   for (let cases = 0; cases < CASES; cases += 1) {
     events.clear()
     expect(campaign.next().run.violation).toBeUndefined()
@@ -45,11 +45,16 @@ const WITH_NARROW_GUARD = `
       return url === ${built('spec/zab.js')} ? { ...loaded, source: String(loaded.source).replace('|| isHalfway', '') } : loaded
     },
   })
-  const { makeCampaign } = await import(${built('simulation/fuzzing/campaign.js')})
-  const { refinement } = await import(${built('simulation/refinement/refinement.js')})
-  const campaign = makeCampaign({ ...${JSON.stringify(CAMPAIGN)}, subject: { checkers: [refinement()] } })
+  const { runSchedule } = await import(${built('simulation/checks/schedule.js')})
+  const { sample } = await import(${built('simulation/schedules/combinators.js')})
+  const { schedules } = await import(${built('simulation/schedules/schedules.js')})
+  const { seedOfCase } = await import(${built('simulation/world/random.js')})
+  const { seed, constraints } = ${JSON.stringify(CAMPAIGN)}
   let violation
-  for (let cases = 0; cases < ${CASES}; cases += 1) violation ??= campaign.next().run.violation
+  for (let cases = 0; cases < ${CASES}; cases += 1) {
+    const { options, commands } = sample(schedules(constraints), seedOfCase(seed, cases))
+    violation ??= runSchedule({ ...options, checks: { refinement: true } }, commands).violation
+  }
   console.log(violation?.clause)
 `
 

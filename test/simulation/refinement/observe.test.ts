@@ -1,7 +1,6 @@
 // Tests the check of a sole voter, which passes several phases in one step.
 import { describe, expect, it } from 'vitest'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
-import { refinement } from '../../../simulation/refinement/refinement.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import { MAX_COUNTER } from '../../../src/core/zxid.js'
 import { ensembleOf, Network } from '../../core/support/network.js'
@@ -38,7 +37,7 @@ describe('a leader that is a quorum by itself', () => {
       observers: 1,
       clients: 5,
       seed: 1257910663,
-      checkers: [refinement()],
+      checks: { refinement: true },
     }
     const { violation } = runSchedule(options, [
       { kind: 'advance', ms: 1000 },

@@ -1,5 +1,5 @@
 // Summarizes the results of a simulation that must be identical in every process.
-import { makeCampaign } from '../../../simulation/fuzzing/campaign.js'
+import { makeCampaign } from '../fuzzing/campaign.js'
 import { faultNames } from '../../../simulation/world/faults.js'
 import { sized } from '../../support/campaign.js'
 

@@ -6,7 +6,6 @@ import { runSchedule } from '../../../simulation/checks/schedule.js'
 import type { Groups } from '../../../simulation/world/quorums.js'
 import { quorumPredicateOf, quorumsOf } from '../../../simulation/world/quorums.js'
 import { withPremises } from '../../../simulation/bugs/fault.js'
-import { refinement } from '../../../simulation/refinement/refinement.js'
 import type { QuorumSystem } from '../../../src/core/quorum.js'
 import { isQuorum, votersOf } from '../../../src/core/quorum.js'
 import type { Rules } from '../../../src/core/rules.js'
@@ -24,7 +23,7 @@ const heavy: Groups = [
 ]
 
 const violationOf = (seed: number, groups: Groups | undefined, using: Rules): string | undefined => {
-  const world = { seed, voters: 3, observers: 1, clients: 2, rules: using, checkers: [refinement()] }
+  const world = { seed, voters: 3, observers: 1, clients: 2, rules: using, checks: { refinement: true } }
   const options = groups === undefined ? world : { ...world, groups }
   return runSchedule(options, drawCommands(options, 'random', 40)).violation?.clause
 }

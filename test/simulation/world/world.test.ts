@@ -6,7 +6,6 @@ import * as fc from 'fast-check'
 import type { WorldOptions } from '../../../simulation/world/options.js'
 import { explain } from '../../../simulation/checks/report.js'
 import { runSchedule } from '../../../simulation/checks/schedule.js'
-import { refinement } from '../../../simulation/refinement/refinement.js'
 import { randomSchedules } from './random-schedules.js'
 import { SEED, sized } from '../../support/campaign.js'
 
@@ -15,7 +14,7 @@ const CLIENTS = 3
 
 /** Runs random schedules and fails with a shrunk counterexample on the first violation. */
 const check = async (shape: Pick<WorldOptions, 'voters' | 'observers'>, numRuns: number): Promise<void> => {
-  const schedules = randomSchedules({ ...shape, clients: CLIENTS, checkers: [refinement()] })
+  const schedules = randomSchedules({ ...shape, clients: CLIENTS, checks: { refinement: true } })
   const holds = fc.property(schedules, ({ options, commands }) => {
     const run = runSchedule(options, commands)
     if (run.violation !== undefined) expect.fail(explain(run))

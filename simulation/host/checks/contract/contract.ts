@@ -1,10 +1,9 @@
 /**
  * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
- * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover elections, leases,
+ * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover leases,
  * the fence, old disks, files, timers, clients and the ids in messages. spec/clauses/invariants.md describes all checks of this folder.
  */
 import type { ServerId } from '../../../../src/core/configuration.js'
-import { checkElections, checkVotes } from '../../../checks/elections.js'
 import type { Ensemble } from '../../ensemble/ensemble.js'
 import type { HostHooks } from '../../ensemble/observe.js'
 import type { Server } from '../../ensemble/server.js'
@@ -50,9 +49,6 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
   }
   const contexts = new Map(ensemble.servers.map((server) => [server.id, contextOf(server)]))
   const survivors = new SurvivorCheck(ensemble, contexts)
-  const elections = [checkElections, checkVotes].map((check) =>
-    check(ensemble.schedule, (clause, what) => ensemble.log.report(clause, what)),
-  )
   const checkersOf = (context: Context): readonly HostHooks[] => [
     new TimerCheck(context),
     new ClientCheck(context),
@@ -69,7 +65,6 @@ export const checkContract = (ensemble: Ensemble): HostHooks => {
     oldDisks,
     new FloorRecord(context, oldDisks),
     notifications,
-    ...elections,
   ]
   /** The checkers of each running process. */
   const processes = new Map<ServerId, readonly HostHooks[]>()

@@ -108,7 +108,7 @@ const faults: readonly (readonly [name: string, clause: string, FuzzTarget, read
 describe('the limits that detect a lack of progress', () => {
   it.each(faults)('report %s as a violation of %s', (_, clause, subject, commands) => {
     const violated = (each: FuzzTarget): string | undefined =>
-      makeExecutor({ ...each, hasBudgets: true })(options, [wait(500), ...commands]).violation?.clause
+      makeExecutor({ ...each, checks: { budgets: true } })(options, [wait(500), ...commands]).violation?.clause
     expect([violated(subject), violated({})]).toEqual([clause, undefined])
   })
 
@@ -120,21 +120,21 @@ describe('the limits that detect a lack of progress', () => {
       wait(3000),
     ]
     const violated = (each: FuzzTarget): string | undefined =>
-      makeExecutor({ ...each, hasBudgets: true })(options, commands).violation?.clause
+      makeExecutor({ ...each, checks: { budgets: true } })(options, commands).violation?.clause
     expect([violated({ program: retriesForever }), violated({})]).toEqual(['DISC-1', undefined])
   })
 
   it('are not exceeded by an idle leader whose epoch starts at a high zxid counter', () => {
     const aged = { ...options, epochsUsed: 5, countersUsed: 2 ** 31 }
     const commands: readonly Command[] = [wait(500), { kind: 'crash', server: LEADER }, wait(2 * budgetsOf({}).dropMs)]
-    expect(makeExecutor({ hasBudgets: true })(aged, commands).violation).toBeUndefined()
+    expect(makeExecutor({ checks: { budgets: true } })(aged, commands).violation).toBeUndefined()
   })
 
   it('let a declared joiner leave its leader for a vote with data, but not for a blank one (ELEC-10)', () => {
     const joining = { seed: 1, voters: 3, observers: 0, clients: 1, reconfiguration: true, joiners: 1 }
     const violated = (each: FuzzTarget, ms: number): string | undefined => {
       const crashes = [{ kind: 'crash', server: 4, at: 'synced' }, wait(ms), { kind: 'crash', server: 1 }] as const
-      return makeExecutor({ ...each, hasBudgets: true })(joining, [...crashes, wait(1000)]).violation?.clause
+      return makeExecutor({ ...each, checks: { budgets: true } })(joining, [...crashes, wait(1000)]).violation?.clause
     }
     const hasty = withPremises({ 'ELEC-10.notNew': ({ state }, accepted) => state === 'LOOKING' && accepted > 0 })
     // Server 1 is still blank after 10 ms, and has a transaction after 100 ms.
@@ -142,12 +142,12 @@ describe('the limits that detect a lack of progress', () => {
   })
 
   it('do not change a run, so replay tokens keep their fingerprint', () => {
-    const fingerprint = (hasBudgets: boolean): number =>
-      makeExecutor({ hasBudgets })({ ...options, failover: false }, missWrite).world.fingerprint()
+    const fingerprint = (budgets: boolean): number =>
+      makeExecutor({ checks: { budgets } })({ ...options, failover: false }, missWrite).world.fingerprint()
     expect(fingerprint(true)).toBe(fingerprint(false))
   })
 
   it('apply to zab fuzz', () => {
-    expect(subjectOf(undefined)).toMatchObject({ right: { subject: { hasBudgets: true } } })
+    expect(subjectOf(undefined)).toMatchObject({ right: { subject: { checks: { budgets: true } } } })
   })
 })

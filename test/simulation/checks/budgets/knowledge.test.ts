@@ -4,7 +4,6 @@
  */
 import { describe, expect, it } from 'vitest'
 import { ignoreEvents, rewriteEffects, rewriteSteps, withPremises } from '../../../../simulation/bugs/fault.js'
-import { checkFinalVote } from '../../../../simulation/checks/hand-over.js'
 import type { Run } from '../../../../simulation/checks/schedule.js'
 import type { FuzzTarget } from '../../../../simulation/fuzzing/execute.js'
 import { makeExecutor } from '../../../../simulation/fuzzing/execute.js'
@@ -84,7 +83,7 @@ const faults: readonly (readonly [name: string, clause: string, FuzzTarget, read
 ]
 
 const execute = (target: FuzzTarget, commands: readonly Command[], voters = 3): Run =>
-  makeExecutor({ ...target, hasBudgets: true, checkers: [checkFinalVote] })({ ...options, voters }, [
+  makeExecutor({ ...target, checks: { finalVote: true, budgets: true } })({ ...options, voters }, [
     wait(500),
     ...commands,
   ])

@@ -17,6 +17,7 @@ import { renderConfigurationText } from '../../../../src/membership/configuratio
 import * as Databases from '../../../../src/service/database.js'
 import { check, start, stop, write } from '../commands.js'
 import { above, below, onEvents, withFiles, withSockets } from '../tampering.js'
+import { WITHOUT_MESSAGE_CHECKS } from '../selections.js'
 
 /** Server 1 misses writes, and catches up from the log on disk. Then the leader freezes. */
 const schedule: HostSchedule = {
@@ -379,7 +380,11 @@ it('accepts that a stopping leader ignores a request, but revalidates its sessio
     },
   }))
   const commands = [check, { ...write, isBackground: true }, { kind: 'advance', ms: 5 }, stop(3)] as const
-  const { violation } = await runHostSchedule({ ...schedule, commands, syncMicros: 10_000 }, patch, 'contract')
+  const { violation } = await runHostSchedule(
+    { ...schedule, commands, syncMicros: 10_000 },
+    patch,
+    WITHOUT_MESSAGE_CHECKS,
+  )
   expect(violation).toBeUndefined()
 })
 

@@ -10,7 +10,7 @@ const reportOf = (id: string, what = 'a finding') => {
   const setup = subjectOf(undefined)
   if (isLeft(setup)) return expect.fail(setup.left)
   const complain: Checker = (_, report) => ({ beforeEffects: () => report(id, what) })
-  const subject = { ...setup.right.subject, checkers: [complain] }
+  const subject = { checks: { ...setup.right.subject.checks, elections: complain } }
   return failureOf(
     { subject, bug: undefined },
     { options: { seed: 1, voters: 1, observers: 0, clients: 1 }, commands: [] },
