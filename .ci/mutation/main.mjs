@@ -19,7 +19,18 @@ const positive = (text) => {
 }
 
 /** The folders that the fuzzer runs, apart from their `node` folders. */
-const FUZZED = ['core', 'server', 'service', 'client', 'storage', 'transport'].map((folder) => `src/${folder}`)
+const FUZZED = [
+  'core',
+  'text',
+  'collections',
+  'addresses',
+  'membership',
+  'server',
+  'service',
+  'client',
+  'storage',
+  'transport',
+].map((folder) => `src/${folder}`)
 
 /** About as many schedules as `zab fuzz` runs in its default minute on two cores. */
 const CASES_PER_MINUTE = 177

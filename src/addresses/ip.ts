@@ -1,5 +1,5 @@
 /**
- * Parses the IP addresses and ranges in ACLs: `address` or `address/bits`.
+ * Parses IP addresses, and the ranges that ACLs allow: `address` or `address/bits`.
  *
  * The input is untrusted and may be very long, so parsing takes linear time.
  */

@@ -1,6 +1,6 @@
 /**
  * Parses an address as a user types it, in a connect string, an argument or an option. Unlike the addresses in stored
- * and received text (host.ts), it may omit its ports, and an error explains the mistake.
+ * and received text (host-port.ts), it may omit its ports, and an error explains the mistake.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'

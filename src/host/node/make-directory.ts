@@ -1,4 +1,4 @@
-/** Synchronous directory creation for CLI commands. */
+/** Creates directories synchronously, for commands and the launcher. */
 import { mkdirSync, statSync } from 'node:fs'
 import * as path from 'node:path'
 import { problemOf } from '../runtime/problem.js'
