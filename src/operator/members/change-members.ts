@@ -18,7 +18,7 @@ import { afterFailure, afterRefresh, decide, type Observation, type Run, unprove
 import type { Refusal } from './refusal.js'
 import { forgetReplacement, readReplacements, recordReplacement } from './replacements.js'
 import { type MemberRequest, sendRequest } from './request.js'
-import { inspectSite } from './site.js'
+import { inspectSite } from './inspect-host.js'
 
 /** The operator's machine. For an ensemble with TLS, `dial` performs the handshake. */
 export type MemberHost = SurveyHost & FolderHost

@@ -2,7 +2,7 @@
 import { Socket } from 'node:net'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { NOT_SERVING } from '../../../src/admin/commands.js'
-import { inspectSite } from '../../../src/operator/members/site.js'
+import { inspectSite } from '../../../src/operator/members/inspect-host.js'
 import { REPORT_TIMEOUT_MS } from '../../../src/operator/survey/access.js'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
