@@ -42,7 +42,7 @@ export const needsExtras = (configuration: StartConfiguration): boolean => {
 export interface HttpPortsContext {
   readonly configuration: StartConfiguration
   readonly config: ServerConfig
-  readonly administered: AdminTarget
+  readonly adminTarget: AdminTarget
   readonly server: () => Server
   readonly count: () => CounterSample
   readonly statistics: Pick<StatisticsRecorder, 'throttledSnapshots'>

@@ -197,7 +197,7 @@ export class SnapshotFileDecoder<D> {
     const trailers = readTrailers(new Reader(rest), this.checksum)
     if (isLeft(trailers)) return left(this.errorAt(trailers.left.kind, trailers.left.what, trailers.left.offset))
     this.isLayoutKnown = true
-    const database = this.fold.finish(this.snapshot.gathered, zxid)
+    const database = this.fold.finish(this.snapshot.builder, zxid)
     if (isLeft(database)) return left(this.errorAt('BadValue', database.left, 0))
     return right({ database: database.right, isMarked: this.isMarked, ...trailers.right })
   }

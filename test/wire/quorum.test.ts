@@ -151,8 +151,8 @@ describe('time and memory bounds', () => {
 
   test('limits how much a leader may send before UPTODATE, and rejects a snapshot sent after UPTODATE', () => {
     const refusal = (bytes: Uint8Array, records: number, maxBytes = 1 << 20): string | undefined => {
-      const held = { records, bytes: maxBytes }
-      const decoder = new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, held, fold: collectingFold })
+      const memoryLimit = { records, bytes: maxBytes }
+      const decoder = new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, memoryLimit, fold: collectingFold })
       for (let at = 0; at < bytes.length; at += 1000) {
         const result = decoder.feed(bytes.subarray(at, at + 1000))
         if (isLeft(result)) return result.left.kind
@@ -183,7 +183,7 @@ describe('time and memory bounds', () => {
     const decode = (records: number) =>
       new QuorumDecoder({
         ...{ sender: 'leader', maximumLength: LIMIT },
-        ...{ held: { records, bytes: LIMIT }, fold: databaseFold },
+        ...{ memoryLimit: { records, bytes: LIMIT }, fold: databaseFold },
       }).feed(bytes)
     const packet = value(decode(Infinity))[0]?.packet
     const records = (packet?.type === 'SNAP' ? packet.snapshot.tree.footprint.bytes : 0) / RECORD_BYTES
@@ -198,8 +198,10 @@ describe('time and memory bounds', () => {
     )
     const bytes = concat([snap, ...encodeSnapshotStream(nodes)])
     const isRefused = (maxBytes: number): boolean => {
-      const held = { records: Infinity, bytes: maxBytes }
-      return isLeft(new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, held, fold: databaseFold }).feed(bytes))
+      const memoryLimit = { records: Infinity, bytes: maxBytes }
+      return isLeft(
+        new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, memoryLimit, fold: databaseFold }).feed(bytes),
+      )
     }
     expect([bytes.length / 2, parent.length].map(isRefused)).toEqual([false, true])
   })
@@ -223,8 +225,8 @@ describe('time and memory bounds', () => {
     records: number,
     sender: 'leader' | 'learner' = 'leader',
   ): boolean => {
-    const held = { records, bytes: LIMIT }
-    const decoder = new QuorumDecoder({ sender, maximumLength: LIMIT, held, fold: collectingFold })
+    const memoryLimit = { records, bytes: LIMIT }
+    const decoder = new QuorumDecoder({ sender, maximumLength: LIMIT, memoryLimit, fold: collectingFold })
     return packets.every((packet) => !isLeft(decoder.feed(packet)))
   }
 
@@ -265,12 +267,12 @@ describe('time and memory bounds', () => {
     const counterOf = (number: number): string => number.toString(16).padStart(8, '0')
     const proposal = (number: number) => packetOf(packetType.PROPOSAL, counterOf(number), multi(counterOf(number), 4))
     // A proposal with four operations counts as two records.
-    const held = {
+    const memoryLimit = {
       records: Infinity,
       bytes: Infinity,
       [unit]: 3 * (unit === 'records' ? 2 : multi(counterOf(1), 4).length),
     }
-    const decoder = new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, held, fold: collectingFold })
+    const decoder = new QuorumDecoder({ sender: 'leader', maximumLength: LIMIT, memoryLimit, fold: collectingFold })
     expect(decoder.isSyncComplete).toBe(false)
     value(decoder.feed(concat([bytesOf({ type: 'UPTODATE' }), proposal(1), proposal(2), proposal(3)])))
     for (let number = 1; number <= 1100; number++) {
@@ -286,7 +288,7 @@ describe('time and memory bounds', () => {
     ['beyond the first limit', false, 17, 'TooLong'],
     ['beyond the first limit of a trusted learner', true, 17, undefined],
   ])('limits the identities of each request, and not the sum of all requests: %s', (_, isTrusted, length, kind) => {
-    const sizes = { maximumLength: LIMIT, maximumFirstLength: 32, held: { records: 1, bytes: 1 } }
+    const sizes = { maximumLength: LIMIT, maximumFirstLength: 32, memoryLimit: { records: 1, bytes: 1 } }
     const decoder = new QuorumDecoder({ sender: 'learner', ...sizes, fold: collectingFold })
     if (isTrusted) decoder.trust()
     const ids = ['', 'a'.repeat(length)].map((id) => ({ scheme: '', id }))
@@ -300,8 +302,8 @@ describe('time and memory bounds', () => {
     const outcome = (count: number): string | undefined => {
       const request = { op: 'multi', operations: operations.slice(0, count) } as const
       const bytes = bytesOf({ type: 'REQUEST', request: { sessionId: 1n, cxid: 1, request, ids: [] } })
-      const held = { records: 10, bytes: LIMIT }
-      const decoder = new QuorumDecoder({ sender: 'learner', maximumLength: LIMIT, held, fold: collectingFold })
+      const memoryLimit = { records: 10, bytes: LIMIT }
+      const decoder = new QuorumDecoder({ sender: 'learner', maximumLength: LIMIT, memoryLimit, fold: collectingFold })
       const [first] = value(decoder.feed(bytes))
       return first?.packet.type === 'REQUEST' ? first.packet.request.request.op : undefined
     }

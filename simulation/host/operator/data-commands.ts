@@ -9,7 +9,7 @@ import type { Host } from '../../../src/host/host.js'
 import { directorySource } from '../../../src/operator/backup/back-up.js'
 import { readBackup } from '../../../src/operator/backup/backup-file.js'
 import type { RestoreFailure } from '../../../src/operator/restore/failure.js'
-import { versionIn } from '../../../src/operator/restore/old-data.js'
+import { versionDirectoryOf } from '../../../src/operator/restore/old-data.js'
 import type { Restored } from '../../../src/operator/restore/restore.js'
 import { isRestored } from '../../../src/server/peers/identity.js'
 import { showError } from '../../../src/text/configuration-error.js'
@@ -229,7 +229,7 @@ const sourceOf = async (host: Host, allowsIncomplete: boolean) => {
   const read = await readStartConfiguration(host, ZOO_CFG)
   if (isLeft(read)) throw new Error(read.left.map(showError).join('\n'))
   const { dataDir, dataLogDir, ensemble, standalone } = read.right.configuration
-  const directories = { dataDirectory: versionIn(dataDir), directory: versionIn(dataLogDir) }
+  const directories = { dataDirectory: versionDirectoryOf(dataDir), directory: versionDirectoryOf(dataLogDir) }
   const location = { ...directories, configuration: standalone ? undefined : ensemble }
   return directorySource(host, { location, allowsIncomplete, warn: () => undefined })
 }

@@ -5,7 +5,7 @@ import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, nameOf, seriesIdOf
 import * as Zxids from '../../core/zxid.js'
 import type { Files, Host } from '../../host/host.js'
 import { StorageFailure } from '../../storage/error.js'
-import { type BackupHost, directorySource, type OnPart, removeParts, withVerifiedPart } from './back-up.js'
+import { type BackupHost, directorySource, type OnTempFile, removeTempFiles, withVerifiedTempFile } from './back-up.js'
 import { type Backup, readBackup } from './backup-file.js'
 import { BackupError, type BackupFailure, failureOf } from './failure.js'
 import { type DirectorySource, readDirectory, readStandaloneSecret } from './read-directory.js'
@@ -19,7 +19,7 @@ export interface DailyTask extends Omit<DirectorySource, 'allowsIncomplete'> {
   readonly count: number
   /** The directory of the backups. The default lies beside dataDir. */
   readonly directory?: string | undefined
-  readonly onPart?: OnPart
+  readonly onTempFile?: OnTempFile
 }
 
 export interface DailyResult {
@@ -47,7 +47,7 @@ export const backUpDaily = async (
     await expectReady(task)
     const lock = await host.lock([directory])
     const guarded = { ...host, files: withReserve(host.files, directory) }
-    return right(await update(guarded, task, directory).finally(lock.release))
+    return right(await saveAndPrune(guarded, task, directory).finally(lock.release))
   } catch (thrown) {
     if (!(thrown instanceof StorageFailure) || thrown.error.kind !== 'Locked') return left(failureOf('target', thrown))
     return left({ side: 'target', code: 'busy', text: `${directory}: another backup is running. Wait until it ends` })
@@ -72,16 +72,16 @@ const expectReady = async (task: DailyTask): Promise<void> => {
 }
 
 /** Needs the lock of the directory. It also completes the deletions of a killed run. */
-const update = async (host: BackupHost, task: DailyTask, directory: string): Promise<DailyResult> => {
+const saveAndPrune = async (host: BackupHost, task: DailyTask, directory: string): Promise<DailyResult> => {
   const { files } = host
   const locate = (backup: DailyBackup): string => path.join(directory, nameOf(backup))
-  await removeParts(files, path.join(directory, UNFINISHED))
+  await removeTempFiles(files, path.join(directory, UNFINISHED))
   const before = dailyBackupsIn(await files.list(directory))
   const today = todaysBackup(before, Date.now())
   const isDone = today !== undefined && (await isOwnBackup(host, task, locate(today), today))
   if (today !== undefined && !isDone)
     task.warn(`${locate(today)} is damaged or has another id, so it does not count for this day`)
-  const { entry, saved } = isDone ? { entry: today, saved: undefined } : await add(host, task, directory, before)
+  const { entry, saved } = isDone ? { entry: today, saved: undefined } : await saveNew(host, task, directory, before)
   // The newest name must be durable before an old one goes, even if a killed run has given it.
   await files.syncDirectory(directory)
   const backups = dailyBackupsIn(await files.list(directory))
@@ -119,7 +119,7 @@ const sharedWith = (directory: string, otherId: string): BackupError =>
   })
 
 /** Saves and verifies a backup. If it begins another history, first marks the existing ones as earlier. */
-const add = (
+const saveNew = (
   host: BackupHost,
   task: DailyTask,
   directory: string,
@@ -128,7 +128,7 @@ const add = (
   const { files } = host
   const locate = (backup: DailyBackup): string => path.join(directory, nameOf(backup))
   const start = { number: (backups.at(-1)?.number ?? 0) + 1, atMs: Date.now(), isEarlier: false }
-  const publish = async (part: string, saved: Backup) => {
+  const publish = async (tempFile: string, saved: Backup) => {
     await expectReady(task)
     const id = seriesIdOf(saved.database, await readSource(readStandaloneSecret(host, task.location)))
     const successor = successorOf(id, backups)
@@ -139,9 +139,9 @@ const add = (
       await files.rename(locate(ended), locate({ ...ended, isEarlier: true }))
       await files.syncDirectory(directory)
     }
-    await files.rename(part, locate(entry))
+    await files.rename(tempFile, locate(entry))
     return { entry, saved }
   }
   const source = directorySource(host, { ...task, allowsIncomplete: false })
-  return withVerifiedPart(host, source, path.join(directory, UNFINISHED), publish, task.onPart)
+  return withVerifiedTempFile(host, source, path.join(directory, UNFINISHED), publish, task.onTempFile)
 }

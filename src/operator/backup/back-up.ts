@@ -16,7 +16,7 @@ export type BackupHost = SnapshotHost & Pick<Host, 'files' | 'randomBytes'>
 export type Source = () => Promise<Iterable<Uint8Array> | AsyncIterable<Uint8Array>>
 
 /** Receives the temporary file of a backup, so that the caller can delete it after an interruption. */
-export type OnPart = (part: string) => void
+export type OnTempFile = (tempFile: string) => void
 
 /**
  * Returns the source that reads a server's files. The server may be running.
@@ -47,20 +47,20 @@ export const backUp = async (
   host: BackupHost,
   source: Source,
   file: string,
-  onPart?: OnPart,
+  onTempFile?: OnTempFile,
 ): Promise<Either<BackupFailure, Backup>> => {
   const { files } = host
-  const publish = async (part: string, backup: Backup): Promise<Backup> => {
-    if ((await files.typeOf(file)) === undefined) await files.renameToNew(part, file)
-    else if (await canReplace(host, file)) await files.rename(part, file)
+  const publish = async (tempFile: string, backup: Backup): Promise<Backup> => {
+    if ((await files.typeOf(file)) === undefined) await files.renameToNew(tempFile, file)
+    else if (await canReplace(host, file)) await files.rename(tempFile, file)
     else throw new BackupError(taken(file))
     await files.syncDirectory(path.dirname(file))
     // No other backup can get this name any more. A leftover that cannot be deleted does not spoil this backup.
-    await removeParts(files, file).catch(() => undefined)
+    await removeTempFiles(files, file).catch(() => undefined)
     return backup
   }
   try {
-    return right(await withVerifiedPart(host, source, file, publish, onPart))
+    return right(await withVerifiedTempFile(host, source, file, publish, onTempFile))
   } catch (thrown) {
     const failure = failureOf('target', thrown)
     // The backup that has won has also deleted the temporary file of this one.
@@ -79,19 +79,19 @@ const taken = (file: string): BackupFailure => ({
  * Writes the source's state to a temporary file beside `file`, verifies it, and lets `publish` rename it. Each backup has
  * its own temporary file, so it depends neither on a concurrent backup nor on a killed one.
  */
-export const withVerifiedPart = async <A>(
+export const withVerifiedTempFile = async <A>(
   host: BackupHost,
   source: Source,
   file: string,
-  publish: (part: string, backup: Backup) => Promise<A>,
-  onPart?: OnPart,
+  publish: (tempFile: string, backup: Backup) => Promise<A>,
+  onTempFile?: OnTempFile,
 ): Promise<A> => {
-  const part = `${file}.${Buffer.from(host.randomBytes(PART_ID_BYTES)).toString('hex')}.part`
-  onPart?.(part)
+  const tempFile = `${file}.${Buffer.from(host.randomBytes(TEMP_ID_BYTES)).toString('hex')}.part`
+  onTempFile?.(tempFile)
   try {
     const directory = { host, fileSystem: host.files, dataDirectory: path.dirname(file) }
-    await writeSnapshotBytes(directory, part, chunksOf(source))
-    const backup = await verifyBackup(host, part, (reason) => `${reason}. Repeat the backup`)
+    await writeSnapshotBytes(directory, tempFile, chunksOf(source))
+    const backup = await verifyBackup(host, tempFile, (reason) => `${reason}. Repeat the backup`)
     // The check reads the kernel's copy of what was just written, so the target's disk cannot have changed it.
     if (isLeft(backup))
       throw new BackupError({
@@ -99,21 +99,21 @@ export const withVerifiedPart = async <A>(
         code: 'invalid',
         text: `the source gave no usable snapshot: ${backup.left}`,
       })
-    return await publish(part, backup.right)
+    return await publish(tempFile, backup.right)
   } catch (thrown) {
-    await host.files.remove(part).catch(() => undefined)
+    await host.files.remove(tempFile).catch(() => undefined)
     throw thrown
   }
 }
 
-const PART_ID_BYTES = 4
-const PART_SUFFIX = /^\.[0-9a-f]{8}\.part$/
+const TEMP_ID_BYTES = 4
+const TEMP_SUFFIX = /^\.[0-9a-f]{8}\.part$/
 
 /** Deletes the temporary files of all backups to `file`. */
-export const removeParts = async (files: Files, file: string): Promise<void> => {
+export const removeTempFiles = async (files: Files, file: string): Promise<void> => {
   const [directory, base] = [path.dirname(file), path.basename(file)]
   for (const name of await files.list(directory))
-    if (name.startsWith(base) && PART_SUFFIX.test(name.slice(base.length)))
+    if (name.startsWith(base) && TEMP_SUFFIX.test(name.slice(base.length)))
       await files.remove(path.join(directory, name))
 }
 

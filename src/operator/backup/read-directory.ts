@@ -150,9 +150,9 @@ const reportProblems = (
  */
 const findMissingLog = ({ directory, isLogDirectoryAssumed }: ServerDirectories, facts: Facts): string | undefined => {
   const { committed } = facts.superblock.content
-  const isNoted = facts.superblock.state === 'valid' && equals(committed, facts.snapshot?.base ?? ZERO)
+  const isCommitInSnapshot = facts.superblock.state === 'valid' && equals(committed, facts.snapshot?.base ?? ZERO)
   // The committed zxid can be a few seconds old. Newer transactions may therefore exist in another log directory.
-  return isNoted && isLogDirectoryAssumed !== true ? undefined : findAbsentLog(directory, facts)
+  return isCommitInSnapshot && isLogDirectoryAssumed !== true ? undefined : findAbsentLog(directory, facts)
 }
 
 /**

@@ -18,7 +18,7 @@ import { sourceIn } from './read.js'
 import { type OrRefusal, refuse } from './refusal.js'
 import {
   type ExistingEnsemble,
-  filedServersIn,
+  serversWithFolder,
   isOutdated,
   type LiveMembers,
   serversWith,
@@ -66,7 +66,7 @@ const update = (
   })
 
 /** Returns the plan that records what the running servers report. They know later revocations than an old copy does. */
-const following = (source: Source, live: LiveMembers, purpose: Plan['purpose']): Plan => {
+const planFromLive = (source: Source, live: LiveMembers, purpose: Plan['purpose']): Plan => {
   const later = revocationsBeyond(revocationsOf(source), live.revocations)
   const note = `this directory lacked the revocations ${showRevocations(later)}. It now has them, and new certificates for its clients among them`
   return {
@@ -88,7 +88,7 @@ export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers)
     const note = `${out} keeps its members, because another command has recorded later ones than the leader has reported`
     return isOutdated(live, source.ensemble)
       ? right({ source, purpose: 'refresh', note })
-      : right(following(source, live, 'refresh'))
+      : right(planFromLive(source, live, 'refresh'))
   })
 
 /**
@@ -103,7 +103,7 @@ export const issueServer = (
   leaving: ServerId | undefined,
 ): Promise<OrRefusal<Written & { readonly member: Member }>> =>
   withSource(host, out, async (before, contents) => {
-    const refreshed = following(before, live, 'issue')
+    const refreshed = planFromLive(before, live, 'issue')
     const current = refreshed.source.ensemble
     const staying = serversWith(current, 'member')
       .map(specOf)
@@ -135,7 +135,7 @@ export const renewCertificates = (
           purpose: 'renew',
           note: 'no leader has responded, so the last known members have got certificates',
         })
-      : right(following(source, live, 'renew'))
+      : right(planFromLive(source, live, 'renew'))
   })
 
 /**
@@ -161,7 +161,7 @@ export const revokeClient = (
     if (!issuers.every((issuer) => isGeneratedAuthority(issuer)))
       return refuse('bad-request', `${name} uses your own CA. Revoke it as in docs/hand-written.md#revocation-lists`)
     const live = await findLive(before.ensemble)
-    const plan: Plan = live ? following(before, live, 'refresh') : { source: before, purpose: 'refresh' }
+    const plan: Plan = live ? planFromLive(before, live, 'refresh') : { source: before, purpose: 'refresh' }
     // The time also covers a colleague's generation that neither this directory nor a server has shown.
     const generation = Math.max(Math.floor(Date.now() / 1000), (revocationsOf(plan.source).get(name) ?? 0) + 1)
     return right({ ...plan, source: withRevocations(plan.source, new Map([[name, generation]])) })
@@ -179,7 +179,7 @@ export const prepareRestore = (
 ): Promise<OrRefusal<Written>> =>
   update(host, out, async (before): Promise<OrRefusal<Plan>> => {
     const { ensemble } = before
-    const present = filedServersIn(ensemble).map(specOf)
+    const present = serversWithFolder(ensemble).map(specOf)
     const specs = parseServerSpecs(hosts, observerHosts, TLS_CLIENT_PORT, present, ensemble.lastId)
     if (isLeft(specs)) return refuse('bad-request', specs.left)
     const shared = checkSharedHosts(specs.right, ensemble)

@@ -25,7 +25,7 @@ export const createEnsemble = (
   specs: readonly ServerSpec[],
 ): Promise<OrRefusal<Written>> =>
   create(host, layout, specs, {
-    write: () => found(host, layout, specs),
+    write: () => writeNewEnsemble(host, layout, specs),
     repeat: (contents) => {
       const source = contents.files.has(FILES.roster) ? sourceIn(contents) : undefined
       if (source !== undefined && isLeft(source) && source.left.code === 'edited') return () => Promise.resolve(source)
@@ -40,7 +40,11 @@ const isUnchangedSince = ({ ensemble }: Source, { isForSystemd }: Layout, specs:
   ensemble.isForSystemd === isForSystemd &&
   ensemble.servers.map(({ member }) => lineOf(member)).join() === specs.map(advertisedMemberOf).map(lineOf).join()
 
-const found = async (host: FolderHost, layout: Layout, specs: readonly ServerSpec[]): Promise<OrRefusal<Written>> => {
+const writeNewEnsemble = async (
+  host: FolderHost,
+  layout: Layout,
+  specs: readonly ServerSpec[],
+): Promise<OrRefusal<Written>> => {
   const { certificate, key } = await host.certificates.makeAuthority()
   const files = await writeTexts(host.files, layout, [
     [FILES.authorityKey, key],

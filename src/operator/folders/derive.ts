@@ -10,7 +10,7 @@ import { clientFilesFor } from './client-files.js'
 import { blocksIn, type Contents, textIn } from './contents.js'
 import { FILES, serverFileOf } from './layout.js'
 import type { OrRefusal } from './refusal.js'
-import { filedServersIn, type KnownServer, serversWith } from './roster.js'
+import { serversWithFolder, type KnownServer, serversWith } from './roster.js'
 import { differingKeys, isRosterKey, SETTINGS_HEADER, type Values, valuesIn, withValues } from './settings.js'
 import { renderRoster, type Source } from './source.js'
 import { editedKeysIn, STAMP, stampIn, stampOf } from './stamp.js'
@@ -29,7 +29,7 @@ export interface TrustStore {
 
 /** Returns the trust stores of all folders, and that of the clients. */
 export const storesOf = ({ ensemble, trusted, trustedByClients }: Source): readonly TrustStore[] => [
-  ...filedServersIn(ensemble).map(({ member }) => {
+  ...serversWithFolder(ensemble).map(({ member }) => {
     return { name: serverFileOf(member.id, 'authority'), input: FILES.trustStore, blocks: trusted }
   }),
   { name: FILES.trusted, input: FILES.clientTrustStore, blocks: trustedByClients },
@@ -67,7 +67,7 @@ export const derive = (
     [FILES.roster, renderRoster(source)] as const,
     ...issued,
     ...storesOf(source).map(({ blocks, name }) => [name, stamped(pemWith(contents, name, blocks), blocks)] as const),
-    ...filedServersIn(ensemble).map((server) => {
+    ...serversWithFolder(ensemble).map((server) => {
       const name = serverFileOf(server.member.id, 'zooCfg')
       const [before = '', after] = [present(name), zooCfgOf(source, server, present(name))]
       const hasSettings = differingKeys(valuesIn(before), valuesIn(after)).every(isRosterKey)
@@ -109,7 +109,7 @@ export const describeChanges = (source: Source, contents: Contents, writes: read
   const isWritten = ({ member }: KnownServer): boolean =>
     writes.some(([name]) => name === serverFileOf(member.id, 'zooCfg'))
   return [
-    ...filedServersIn(source.ensemble)
+    ...serversWithFolder(source.ensemble)
       .filter(isWritten)
       .flatMap((server) => describeZooCfg(source, server, contents)),
     ...storesOf(source).flatMap(({ blocks, input, name }) => {

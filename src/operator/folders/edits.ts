@@ -11,7 +11,7 @@ import { blocksIn, type Contents, folderIdsIn, textIn } from './contents.js'
 import { storesOf, type TrustStore, valuesOfBlocks } from './derive.js'
 import { CLIENTS, FILES, folderOf, serverFileOf } from './layout.js'
 import { type OrRefusal, refuse } from './refusal.js'
-import { filedServersIn, type KnownServer, serverIn } from './roster.js'
+import { serversWithFolder, type KnownServer, serverIn } from './roster.js'
 import { isRosterKey, linesFor, valuesIn } from './settings.js'
 import type { Source } from './source.js'
 import { checksumOf, editedKeysIn } from './stamp.js'
@@ -21,7 +21,7 @@ import { settingsOf, zooCfgOf } from './zoo-cfg.js'
 export const checkEdits = (source: Source, contents: Contents): OrRefusal<Source> => {
   const mayBeEdited = (name: string): boolean => !source.migrated.includes(checksumOf(textIn(contents, name) ?? ''))
   const edits = [
-    ...filedServersIn(source.ensemble)
+    ...serversWithFolder(source.ensemble)
       .filter(({ member }) => mayBeEdited(serverFileOf(member.id, 'zooCfg')))
       .flatMap((server) => editOfZooCfg(source, server, contents)),
     ...storesOf(source).flatMap((store) => (mayBeEdited(store.name) ? editOfStore(store, contents) : [])),

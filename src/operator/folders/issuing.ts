@@ -18,7 +18,7 @@ import { clientsOf } from './client-files.js'
 import { blocksIn, type Contents } from './contents.js'
 import { clientFilesOf, FILES, serverFileOf } from './layout.js'
 import { type OrRefusal, refuse } from './refusal.js'
-import { filedServersIn } from './roster.js'
+import { serversWithFolder } from './roster.js'
 import { revocationsOf, type Source } from './source.js'
 
 /** What decisions about certificates need besides the files. */
@@ -73,7 +73,7 @@ export const requestsFor = (
   renewsAll: boolean,
 ): ReadonlyMap<string, CertificateRequest> => {
   const keptIn = (name: string) => (renewsAll ? undefined : inspect(blocksIn(contents, name, 'CERTIFICATE').join('')))
-  const servers = filedServersIn(source.ensemble).map(({ member: { host, id } }) => {
+  const servers = serversWithFolder(source.ensemble).map(({ member: { host, id } }) => {
     const [name, subject] = [serverFileOf(id, 'own'), serverSubjectOf(id)]
     const facts = keptIn(name)
     return { name, subject, host, kept: facts && !isMisplaced(facts, subject, host) ? facts : undefined }

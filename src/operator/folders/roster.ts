@@ -66,7 +66,7 @@ export interface LiveMembers {
   /** The revocations that any server enforces. */
   readonly revocations: Revocations
   /** The members that may never have served. */
-  readonly unproven: readonly ServerId[]
+  readonly unreadyObservers: readonly ServerId[]
 }
 
 /** Returns the servers with one of these standings. */
@@ -74,7 +74,7 @@ export const serversWith = ({ servers }: Roster, ...standings: readonly Standing
   servers.filter(({ standing }) => standings.includes(standing))
 
 /** Returns the servers that have a folder. */
-export const filedServersIn = (roster: Roster): readonly KnownServer[] =>
+export const serversWithFolder = (roster: Roster): readonly KnownServer[] =>
   serversWith(roster, 'member', 'candidate', 'dropped')
 
 /** Returns the server with this id, if the roster has it. */
@@ -93,7 +93,7 @@ export const placeOf = (server: KnownServer, layout: Layout): ServerPlace =>
 
 /** Returns the client address of each server that has a folder. */
 export const addressesIn = (roster: Roster): readonly Address[] =>
-  filedServersIn(roster)
+  serversWithFolder(roster)
     .map(specOf)
     .map(({ client, host }) => ({ host, port: client }))
 
@@ -128,7 +128,7 @@ export const emptyEnsemble = ({ isForSystemd, out }: Layout): ExistingEnsemble =
 })
 
 /** Returns a member whose folder this directory issues. */
-export const issuedServerOf = (spec: ServerSpec, { out }: Layout): KnownServer => ({
+export const serverIssuedHere = (spec: ServerSpec, { out }: Layout): KnownServer => ({
   member: advertisedMemberOf(spec),
   standing: 'member',
   admin: spec.admin,
@@ -139,10 +139,10 @@ export const issuedServerOf = (spec: ServerSpec, { out }: Layout): KnownServer =
 })
 
 /** Returns a member whose folder another copy of the directory has issued. */
-export const adoptedServerOf = (member: Member, ensemble: ExistingEnsemble): KnownServer => {
+export const serverIssuedElsewhere = (member: Member, ensemble: ExistingEnsemble): KnownServer => {
   const neighbours = serversWith(ensemble, 'member').map(specOf)
   const spec = withFreePorts(specOf({ member, admin: undefined, metrics: undefined }), neighbours)
-  return { ...issuedServerOf({ ...spec, id: member.id, role: member.role }, ensemble), member, isAdopted: true }
+  return { ...serverIssuedHere({ ...spec, id: member.id, role: member.role }, ensemble), member, isAdopted: true }
 }
 
 /** Returns whether another command has already recorded later members than these. */
@@ -154,7 +154,7 @@ export const withLiveMembers = (ensemble: ExistingEnsemble, live: LiveMembers): 
   if (isOutdated(live, ensemble)) return ensemble
   const { configuration } = live
   const joined = configuration.members.reduce(
-    (result, member) => withServers(result, liveServerOf(member, result, !live.unproven.includes(member.id))),
+    (result, member) => withServers(result, liveServerOf(member, result, !live.unreadyObservers.includes(member.id))),
     ensemble,
   )
   const isLive = ({ member }: KnownServer): boolean => configuration.members.some(({ id }) => id === member.id)
@@ -180,20 +180,20 @@ const liveServerOf = (member: Member, ensemble: ExistingEnsemble, hasServed: boo
   if (line === undefined) return []
   // Two copies of the directory may have given this id to different hosts.
   if (known === undefined || !hasSameAddresses(known.member, line))
-    return [{ ...adoptedServerOf(line, ensemble), ...(known && { home: known.home }), isProven: hasServed }]
+    return [{ ...serverIssuedElsewhere(line, ensemble), ...(known && { home: known.home }), isProven: hasServed }]
   return [{ ...known, member: line, standing: 'member', isProven: known.isProven || hasServed, replaces: undefined }]
 }
 
 /** Adds a server that is about to join. */
 export const withCandidate = (ensemble: ExistingEnsemble, spec: ServerSpec, replaces?: ServerId): ExistingEnsemble =>
-  withServers(ensemble, [{ ...issuedServerOf(spec, ensemble), standing: 'candidate', isProven: false, replaces }])
+  withServers(ensemble, [{ ...serverIssuedHere(spec, ensemble), standing: 'candidate', isProven: false, replaces }])
 
 /** Makes these servers the members, as for a new ensemble or a restore. A known id keeps its paths. */
 export const withListedMembers = (ensemble: ExistingEnsemble, specs: readonly ServerSpec[]): ExistingEnsemble => {
   const dropped = serversWith(ensemble, 'member').map((server): KnownServer => ({ ...server, standing: 'dropped' }))
   const members = specs.map((spec): KnownServer => {
     const { home = ensemble.out, isAdopted = false } = serverIn(ensemble, spec.id) ?? {}
-    return { ...issuedServerOf(spec, ensemble), home, isAdopted }
+    return { ...serverIssuedHere(spec, ensemble), home, isAdopted }
   })
   return { ...withServers(ensemble, [...dropped, ...members]), groups: [], version: ZERO }
 }

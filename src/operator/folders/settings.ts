@@ -114,7 +114,7 @@ const omittedBy = (settings: Values, server: KnownServer): readonly string[] =>
   (settings.get(prefixOf(server) + OMITS) ?? '').split(',').flatMap((key) => key.trim() || [])
 
 /** Returns what a server gets unless settings.cfg has lines for it. */
-export const inheritedValuesOf = (settings: Values, server: KnownServer, roster: Roster): Values =>
+export const defaultValuesOf = (settings: Values, server: KnownServer, roster: Roster): Values =>
   new Map([...ownValuesOf(server, roster), ...[...settings].filter(([key]) => !isEnsembleKey(key))])
 
 /** Returns the values of a server's zoo.cfg, apart from those of the roster. */
@@ -124,7 +124,7 @@ export const serverValuesOf = (settings: Values, server: KnownServer, roster: Ro
     key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [],
   )
   const omitted = [OMITS, ...omittedBy(settings, server)]
-  return valuesOf([...inheritedValuesOf(settings, server, roster), ...own].filter(([key]) => !omitted.includes(key)))
+  return valuesOf([...defaultValuesOf(settings, server, roster), ...own].filter(([key]) => !omitted.includes(key)))
 }
 
 /** Returns the lines that give one server these values if they end settings.cfg. It must lack a key without a value. */

@@ -16,7 +16,7 @@ import type { FolderHost } from './host.js'
 import { authorityIn, checkAuthorityExpiry, requestsFor } from './issuing.js'
 import { CLIENTS, FILES, folderOf, hostPathsOf, SERVER_FILES, serverFileOf } from './layout.js'
 import { type OrRefusal, refuse, refuseFailure } from './refusal.js'
-import { type ExistingEnsemble, filedServersIn } from './roster.js'
+import { type ExistingEnsemble, serversWithFolder } from './roster.js'
 import type { Source } from './source.js'
 
 /** The result of a command. */
@@ -49,7 +49,7 @@ export interface Plan {
 
 const LOCK_POLL_MS = 100
 /** A command holds the lock only while it writes, or while it looks for running servers. */
-const LOCK_PATIENCE_MS = 30_000
+const LOCK_TIMEOUT_MS = 30_000
 
 /** What a command does while it holds the lock. */
 export type Work<A> = () => Promise<OrRefusal<A>>
@@ -76,7 +76,7 @@ export const withDirectory = <A>(
 }
 
 const whileLocked = async <A>(host: Pick<FolderHost, 'lock'>, out: string, work: Work<A>): Promise<OrRefusal<A>> => {
-  for (let waitedMs = 0; waitedMs < LOCK_PATIENCE_MS; waitedMs += LOCK_POLL_MS) {
+  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS; waitedMs += LOCK_POLL_MS) {
     const lock = await tryLock(host, out)
     if (lock !== undefined) return work().finally(lock.release)
     await sleep(LOCK_POLL_MS)
@@ -106,13 +106,13 @@ export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan
   const writes = derive(source, contents, issued, plan.knowsMembers === true)
   if (isLeft(writes)) return writes
   for (const id of plan.newIds ?? [])
-    if (!(await claim(files, out, id)))
+    if (!(await claimId(files, out, id)))
       return refuse(
         'busy',
         `another command has just taken the id ${id}. Wait until it has finished, and then repeat this command`,
       )
   await apply(files, source, contents, writes.right)
-  const stores = filedServersIn(source.ensemble).map(({ member }) => serverFileOf(member.id, 'own'))
+  const stores = serversWithFolder(source.ensemble).map(({ member }) => serverFileOf(member.id, 'own'))
   const facts = stores.flatMap(
     (name) => certificates.inspect(issued.get(name) ?? blocksIn(contents, name).join('')) ?? [],
   )
@@ -131,7 +131,7 @@ export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan
 }
 
 /** Returns false if another command has taken the id. The lock does not exclude one on every file system. */
-const claim = async (files: Files, out: string, id: ServerId): Promise<boolean> => {
+const claimId = async (files: Files, out: string, id: ServerId): Promise<boolean> => {
   await files.makeDirectory(folderOf(out, id))
   return withFile(files, path.join(out, serverFileOf(id, 'own')), () => Promise.resolve(true), 'create').catch(
     (error: unknown) => {
@@ -144,7 +144,7 @@ const claim = async (files: Files, out: string, id: ServerId): Promise<boolean> 
 const apply = async (files: Files, source: Source, contents: Contents, writes: readonly Write[]): Promise<void> => {
   const { ensemble } = source
   const { out } = ensemble
-  const ids = filedServersIn(ensemble).map(({ member }) => member.id)
+  const ids = serversWithFolder(ensemble).map(({ member }) => member.id)
   const directories = [path.dirname(FILES.roster), CLIENTS, ...ids.map((id) => folderOf('', id))]
   for (const name of directories) await files.makeDirectory(path.join(out, name))
   // systemd creates a server's dataDir on its host.

@@ -13,12 +13,20 @@ import { addressesIn, type ExistingEnsemble, type LiveMembers, serverIn } from '
 import type { Written } from '../folders/write.js'
 import { askForReports, type SurveyHost } from '../survey/access.js'
 import { lastIdIn, type LiveEnsemble, liveEnsembleOf } from './live-ensemble.js'
-import { type Addition, type Change, isOver, newcomerOf, removedBy, type Site, type ChangeStep } from './next-step.js'
-import { afterFailure, afterRefresh, decide, type Observation, type Run, unprovenIn } from './pacing.js'
+import {
+  type Addition,
+  type Change,
+  isReplacementOver,
+  newcomerOf,
+  removedBy,
+  type HostInspection,
+  type ChangeStep,
+} from './next-step.js'
+import { afterFailure, afterRefresh, decide, type Observation, type Run, unreadyObserversIn } from './pacing.js'
 import type { Refusal } from './refusal.js'
 import { forgetReplacement, readReplacements, recordReplacement } from './replacements.js'
 import { type MemberRequest, sendRequest } from './request.js'
-import { inspectSite } from './inspect-host.js'
+import { inspectHost } from './inspect-host.js'
 
 /** The operator's machine. For an ensemble with TLS, `dial` performs the handshake. */
 export type MemberHost = SurveyHost & FolderHost
@@ -37,7 +45,7 @@ export interface MemberCommand {
 export type Progress =
   /** A step that is not due waits for its reason to persist. */
   | { readonly kind: 'Step'; readonly step: ChangeStep; readonly isDue: boolean; readonly directory: ExistingEnsemble }
-  | { readonly kind: 'Inspected'; readonly address: Address; readonly site: Site }
+  | { readonly kind: 'Inspected'; readonly address: Address; readonly inspection: HostInspection }
   | { readonly kind: 'Refreshed'; readonly notes: readonly string[] }
   | { readonly kind: 'Issued'; readonly member: Member; readonly notes: readonly string[] }
   | { readonly kind: 'Request'; readonly live: LiveEnsemble; readonly request: MemberRequest }
@@ -88,7 +96,7 @@ const repeatSteps = async (task: Task, first: State): Promise<Either<Refusal, Ch
   let state = first
   for (let pauseMs = 0; ; pauseMs = POLL_MS) {
     await sleep(pauseMs)
-    const seen = await look(task, state)
+    const seen = await surveyEnsemble(task, state)
     const { isDue, mustRefresh, run, step } = decide(task.change, state.run, seen, globalClock.nowMs())
     state = { ...state, run }
     if (seen !== undefined && mustRefresh) {
@@ -110,14 +118,14 @@ const repeatSteps = async (task: Task, first: State): Promise<Either<Refusal, Ch
 }
 
 /** Reads the records after the survey, because a command writes its record before its request. */
-const look = async (task: Task, state: State): Promise<Observation | undefined> => {
+const surveyEnsemble = async (task: Task, state: State): Promise<Observation | undefined> => {
   const { addresses = [], change, host, out } = task
   const live = liveEnsembleOf(await askForReports(host, [...addresses, ...addressesIn(state.directory)]))
   if (live === undefined) return undefined
   const isNew = change.kind === 'Add' && newcomerOf(change, live) === undefined
-  const site = isNew ? await inspectSite(host, change.address, live.configuration.members) : undefined
-  if (isNew && site !== undefined) task.observe({ kind: 'Inspected', address: change.address, site })
-  return { live, site, replacements: await readReplacements(host.files, out) }
+  const inspection = isNew ? await inspectHost(host, change.address, live.configuration.members) : undefined
+  if (isNew && inspection !== undefined) task.observe({ kind: 'Inspected', address: change.address, inspection })
+  return { live, inspection, replacements: await readReplacements(host.files, out) }
 }
 
 // --- The folders
@@ -130,7 +138,7 @@ export const membersOf = (live: LiveEnsemble): LiveMembers => ({
   lastId: lastIdIn(live),
   sessionKeyIds: live.leader.keys.map(({ id }) => id),
   revocations: mergeRevocations(live.reports.map(({ settings }) => parseRevocations(settings?.[REVOKED_KEY] ?? ''))),
-  unproven: unprovenIn(live),
+  unreadyObservers: unreadyObserversIn(live),
 })
 
 const noFolder = ({ message }: FolderRefusal): Refusal => ({ code: 'no-folder', problem: message })
@@ -148,7 +156,7 @@ const refresh = async (task: Task, { run }: State, live: LiveEnsemble): Promise<
 }
 
 /** Writes the folder of the new server, unless this run has done so. A folder only ever gets an unused id. */
-const issue = async (
+const writeNewFolder = async (
   task: Task,
   state: State,
   live: LiveEnsemble,
@@ -165,7 +173,8 @@ const issue = async (
 }
 
 const forgetFinished = async ({ change, host, out }: Task, { live, replacements }: Observation): Promise<void> => {
-  for (const each of replacements) if (isOver(each, change, live)) await forgetReplacement(host.files, out, each)
+  for (const each of replacements)
+    if (isReplacementOver(each, change, live)) await forgetReplacement(host.files, out, each)
 }
 
 // --- The requests
@@ -179,7 +188,7 @@ const perform = async (
   if (step.kind === 'Remove') return send(task, state, live, { leaving: step.member.id })
   if (step.kind === 'Promote') return send(task, state, live, { joining: { ...step.newcomer, role: 'participant' } })
   const leaving = step.leaving?.id
-  const issued = await issue(task, state, live, step.addition, leaving)
+  const issued = await writeNewFolder(task, state, live, step.addition, leaving)
   return isLeft(issued) ? issued : send(task, issued.right[0], live, { joining: issued.right[1], leaving })
 }
 

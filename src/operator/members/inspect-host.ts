@@ -6,14 +6,14 @@ import { waitAtMost } from '../../host/runtime/wait.js'
 import { type Address, canonicalHost } from '../../addresses/host-port.js'
 import { REPORT_TIMEOUT_MS } from '../survey/access.js'
 import { readSummary } from '../survey/survey.js'
-import type { Site } from './next-step.js'
+import type { HostInspection } from './next-step.js'
 
 /** DNS reveals an alias even of a member that is down. The port reveals another IP address of a running server. */
-export const inspectSite = async (
+export const inspectHost = async (
   host: Pick<Host, 'dial' | 'lookup'>,
   address: Address,
   members: readonly Member[],
-): Promise<Site> => {
+): Promise<HostInspection> => {
   const [response, own, others] = await Promise.all([
     fourLetter(address, 'srvr', REPORT_TIMEOUT_MS, host.dial),
     resolve(host, address.host),

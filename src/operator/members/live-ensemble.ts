@@ -42,10 +42,10 @@ export const reportOf = ({ reports }: LiveEnsemble, server: ServerId): Report | 
  * - `Silent`: the leader still counts it, but it has not responded. It may have just failed.
  * - `Down`: the leader or the member says that it does not serve in its role.
  */
-export type Standing = 'Ready' | 'Silent' | 'Down'
+export type Health = 'Ready' | 'Silent' | 'Down'
 
 /** Returns the standing of a member. */
-export const standingOf = (live: LiveEnsemble, { id, role }: Member): Standing => {
+export const healthOf = (live: LiveEnsemble, { id, role }: Member): Health => {
   const status = live.leader.members.find((member) => member.id === id)?.status
   const own = reportOf(live, id)
   const isCounted = status === 'leading' || status === (role === 'observer' ? 'observing' : 'following')

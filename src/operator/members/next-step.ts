@@ -8,7 +8,7 @@
 import { isReplicated, type Member, type ServerId } from '../../core/configuration.js'
 import { type Address, isSameHost } from '../../addresses/host-port.js'
 import { driftOf } from '../survey/drift.js'
-import { isCurrent, type LiveEnsemble, memberIn, reportOf, standingOf, votersBesides } from './live-ensemble.js'
+import { isCurrent, type LiveEnsemble, memberIn, reportOf, healthOf, votersBesides } from './live-ensemble.js'
 import type { Refusal } from './refusal.js'
 
 export interface Addition {
@@ -32,7 +32,7 @@ export interface Replacement {
 }
 
 /** What the operator's machine finds at the address of a server that is no member yet. */
-export interface Site {
+export interface HostInspection {
   /** The members whose names resolve to an IP address of that host. */
   readonly neighbours: readonly Member[]
   /** Whether the host has an IP address. */
@@ -46,7 +46,7 @@ export interface Evidence {
   /** The replacements that commands in this directory have begun. */
   readonly replacements: readonly Replacement[]
   /** Undefined once the new server is a member. */
-  readonly site: Site | undefined
+  readonly inspection: HostInspection | undefined
 }
 
 export type ChangeStep =
@@ -93,7 +93,7 @@ export const removedBy = (change: Change): ServerId | undefined =>
  * Returns whether a recorded replacement is over once this change is complete. An addition of the successor without
  * `--replace` keeps both servers.
  */
-export const isOver = ({ old, successor }: Replacement, change: Change, live: LiveEnsemble): boolean =>
+export const isReplacementOver = ({ old, successor }: Replacement, change: Change, live: LiveEnsemble): boolean =>
   memberIn(live, old) === undefined ||
   successor === (change.kind === 'Remove' ? change.id : newcomerOf(change, live)?.id)
 
@@ -104,11 +104,11 @@ const refuse = (refusal: Refusal): ChangeStep => ({ kind: 'Refuse', refusal })
 
 // --- Adding
 
-const addStep = (addition: Addition, live: LiveEnsemble, { replacements, site }: Evidence): ChangeStep => {
+const addStep = (addition: Addition, live: LiveEnsemble, { replacements, inspection }: Evidence): ChangeStep => {
   const [newcomer, old] = [newcomerOf(addition, live), memberIn(live, addition.replaces)]
   const mistake =
     checkAddition(addition, newcomer, old, live) ??
-    (newcomer === undefined ? checkSite(addition, site, old, live) : checkSuccessor(newcomer, old, replacements))
+    (newcomer === undefined ? checkHost(addition, inspection, old, live) : checkSuccessor(newcomer, old, replacements))
   if (mistake !== undefined) return refuse(mistake)
   const staying = votersBesides(live, old?.id)
   const awaited = newcomer?.role === 'observer' ? awaitStep(newcomer, staying, live) : undefined
@@ -119,7 +119,7 @@ const addStep = (addition: Addition, live: LiveEnsemble, { replacements, site }:
   if (newcomer.role === addition.role) return old === undefined ? finalStep(live) : removeStep(old, live)
   const difference = checkSettings(newcomer, staying, live)
   if (difference !== undefined) return refuse(difference)
-  return old !== undefined && standingOf(live, old) === 'Down' ? removeStep(old, live) : { kind: 'Promote', newcomer }
+  return old !== undefined && healthOf(live, old) === 'Down' ? removeStep(old, live) : { kind: 'Promote', newcomer }
 }
 
 /** Returns why the addition could not be completed, even if all servers were ready. */
@@ -158,20 +158,20 @@ const checkSuccessor = (
     : undefined
 
 /** The operator would install the new folder over the files of the server that is there. */
-const checkSite = (
+const checkHost = (
   { address }: Addition,
-  site: Site | undefined,
+  inspection: HostInspection | undefined,
   old: Member | undefined,
   live: LiveEnsemble,
 ): Refusal | undefined => {
   // `enlistStep` decides whether the old member may give up its address.
-  if (site === undefined || (old !== undefined && isAt(old, address))) return undefined
+  if (inspection === undefined || (old !== undefined && isAt(old, address))) return undefined
   // Under a member's own name, the new server gets other ports, and the layout decides whether it may share the host.
-  const isNamed = site.neighbours.some(({ host }) => isSameHost(host, address.host))
+  const isNamed = inspection.neighbours.some(({ host }) => isSameHost(host, address.host))
   // A new machine may have the IP address of the dead one that it replaces.
-  const member = site.neighbours.find((each) => each.id !== old?.id || standingOf(live, each) !== 'Down')
+  const member = inspection.neighbours.find((each) => each.id !== old?.id || healthOf(live, each) !== 'Down')
   if (member !== undefined && !isNamed) return { code: 'alias', member }
-  return site.isOccupied ? { code: 'address-in-use', address } : undefined
+  return inspection.isOccupied ? { code: 'address-in-use', address } : undefined
 }
 
 /** A voter may become the leader, whose settings then apply to all. An old copy of the directory gives it outdated ones. */
@@ -183,7 +183,7 @@ const checkSettings = (newcomer: Member, voters: readonly Member[], live: LiveEn
 
 const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsemble): ChangeStep => {
   if (old === undefined || !isAt(old, addition.address)) return { kind: 'Enlist', addition, leaving: undefined }
-  return standingOf(live, old) === 'Down'
+  return healthOf(live, old) === 'Down'
     ? { kind: 'Enlist', addition, leaving: old }
     : refuse({ code: 'name-in-use', old })
 }
@@ -192,11 +192,11 @@ const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsem
 const awaitStep = (newcomer: Member, voters: readonly Member[], live: LiveEnsemble): ChangeStep | undefined => {
   const wait = (problem: string | undefined): ChangeStep => ({ kind: 'Await', newcomer, problem })
   const own = reportOf(live, newcomer.id)
-  const standing = standingOf(live, newcomer)
-  if (standing === 'Silent') return wait('it runs, but its client port does not respond to this machine')
-  if (standing === 'Down') return wait(own && (own.problem ?? 'it is synchronizing'))
+  const health = healthOf(live, newcomer)
+  if (health === 'Silent') return wait('it runs, but its client port does not respond to this machine')
+  if (health === 'Down') return wait(own && (own.problem ?? 'it is synchronizing'))
   const [problem] = voters
-    .filter((voter) => standingOf(live, voter) === 'Ready')
+    .filter((voter) => healthOf(live, voter) === 'Ready')
     .flatMap((voter) => [[voter, newcomer] as const, [newcomer, voter] as const])
     .flatMap(([from, to]) => {
       const path = pathOf(live, from, to)
@@ -214,7 +214,7 @@ const pathOf = (live: LiveEnsemble, from: Member, to: Member) => {
 // --- Removing
 
 const removeStep = (member: Member, live: LiveEnsemble): ChangeStep => {
-  const isDown = standingOf(live, member) === 'Down'
+  const isDown = healthOf(live, member) === 'Down'
   const check = isDown ? checkMajority : checkReadyRemoval
   const refusal = member.role === 'observer' ? undefined : check(member, live)
   return refusal === undefined ? { kind: 'Remove', member, isDown } : refuse(refusal)
@@ -223,7 +223,7 @@ const removeStep = (member: Member, live: LiveEnsemble): ChangeStep => {
 /** The leader checks this too, but it still counts a voter that has just failed. */
 const checkMajority = (member: Member, live: LiveEnsemble): Refusal | undefined => {
   const staying = votersBesides(live, member.id)
-  const ready = staying.filter((voter) => standingOf(live, voter) === 'Ready')
+  const ready = staying.filter((voter) => healthOf(live, voter) === 'Ready')
   return 2 * ready.length > staying.length ? undefined : checkVoters(staying, live)
 }
 
@@ -239,9 +239,9 @@ const checkReadyRemoval = (member: Member, live: LiveEnsemble): Refusal | undefi
 
 /** Returns a refusal unless all these voters are ready, and have recorded the last change. */
 const checkVoters = (voters: readonly Member[], live: LiveEnsemble): Refusal | undefined => {
-  const down = voters.find((voter) => standingOf(live, voter) === 'Down')
+  const down = voters.find((voter) => healthOf(live, voter) === 'Down')
   if (down !== undefined) return { code: 'voter-down', member: down }
-  const silent = voters.find((voter) => standingOf(live, voter) === 'Silent')
+  const silent = voters.find((voter) => healthOf(live, voter) === 'Silent')
   return silent === undefined ? checkRecorded(voters, live) : { code: 'voter-silent', member: silent }
 }
 
@@ -258,7 +258,7 @@ const checkRecorded = (members: readonly Member[], live: LiveEnsemble): Refusal 
 
 const finalStep = (live: LiveEnsemble): ChangeStep => {
   const { members } = live.configuration
-  const ready = members.filter((member) => standingOf(live, member) === 'Ready')
+  const ready = members.filter((member) => healthOf(live, member) === 'Ready')
   const refusal = checkRecorded(ready, live)
   // A member may have the change in its history, but it writes its zoo.cfg only while it serves.
   const missed = members.filter((member) => !ready.includes(member))

@@ -2,14 +2,14 @@
 import { type Either, left, right } from 'fp-ts/lib/Either.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import * as Zxids from '../../core/zxid.js'
-import { lastIdIn, type LiveEnsemble, standingOf } from './live-ensemble.js'
+import { lastIdIn, type LiveEnsemble, healthOf } from './live-ensemble.js'
 import { type Change, type Evidence, newcomerOf, nextStep, type ChangeStep } from './next-step.js'
 import { isTransient, type Refusal } from './refusal.js'
 
 /** A member must be down this long before a step relies on that, because an election also disconnects it. */
 const SETTLE_MS = 6000
 /** Once the members have changed, a command waits this long for an obstacle to end, such as an election that it has caused. */
-const PATIENCE_MS = 60_000
+const OBSTACLE_TIMEOUT_MS = 60_000
 /** A request can fail because the leader or a voter has just failed. The next step then differs. */
 const MAX_FAILURES = 10
 
@@ -20,7 +20,7 @@ export interface Run {
   /** Whether the new server has been a member. */
   readonly hasJoined?: true
   /** What this run has last written to the folders. */
-  readonly refreshed?: { readonly version: Zxids.Zxid; readonly unproven: readonly ServerId[] }
+  readonly refreshed?: { readonly version: Zxids.Zxid; readonly unreadyObservers: readonly ServerId[] }
   /** The step that has been the next one since `sinceMs`, and the number of its failed requests. */
   readonly current?: { readonly key: string; readonly sinceMs: number; readonly failures: number }
 }
@@ -45,7 +45,8 @@ export const decide = (change: Change, before: Run, seen: Observation | undefine
   // The text of a problem may contain a time that keeps changing.
   const key = JSON.stringify(step, (name, value: unknown) => (name === 'problem' ? undefined : value))
   const current = before.current?.key === key ? before.current : { key, sinceMs: nowMs, failures: 0 }
-  const isDue = nowMs - current.sinceMs >= delayOf(step, before.refreshed === undefined ? SETTLE_MS : PATIENCE_MS)
+  const isDue =
+    nowMs - current.sinceMs >= delayOf(step, before.refreshed === undefined ? SETTLE_MS : OBSTACLE_TIMEOUT_MS)
   const hasJoined = seen !== undefined && newcomerOf(change, seen.live) !== undefined
   // Another copy of the directory may have given the same id to another host.
   const isTaken = seen !== undefined && (before.issued?.id ?? 0) <= lastIdIn(seen.live)
@@ -64,10 +65,10 @@ const isOutdated = ({ configuration }: LiveEnsemble, { refreshed }: Run): boolea
   Zxids.isAfter(refreshed?.version ?? Zxids.ZERO, configuration.version)
 
 /** Returns how long a step must stay the next one before it is performed. */
-const delayOf = (step: ChangeStep, patienceMs: number): number => {
+const delayOf = (step: ChangeStep, obstacleTimeoutMs: number): number => {
   switch (step.kind) {
     case 'Refuse':
-      return isTransient(step.refusal) ? patienceMs : 0
+      return isTransient(step.refusal) ? obstacleTimeoutMs : 0
     case 'Enlist':
       return step.leaving === undefined ? 0 : SETTLE_MS
     case 'Remove':
@@ -88,23 +89,23 @@ const mustRefresh = (step: ChangeStep, isDue: boolean, live: LiveEnsemble, run: 
   const { refreshed } = run
   if (refreshed === undefined) return isDue && step.kind !== 'Refuse' && step.kind !== 'Enlist'
   if (isOutdated(live, run)) return false
-  const unproven = unprovenIn(live)
+  const unreadyObservers = unreadyObserversIn(live)
   return (
     Zxids.isAfter(live.configuration.version, refreshed.version) ||
-    refreshed.unproven.some((id) => !unproven.includes(id))
+    refreshed.unreadyObservers.some((id) => !unreadyObservers.includes(id))
   )
 }
 
 /** Returns the members that may never have served. A voter has, because it was in sync at its promotion. */
-export const unprovenIn = (live: LiveEnsemble): readonly ServerId[] =>
+export const unreadyObserversIn = (live: LiveEnsemble): readonly ServerId[] =>
   live.configuration.members
-    .filter((member) => member.role === 'observer' && standingOf(live, member) !== 'Ready')
+    .filter((member) => member.role === 'observer' && healthOf(live, member) !== 'Ready')
     .map(({ id }) => id)
 
 /** Notes that the folders list these members. */
 export const afterRefresh = (run: Run, live: LiveEnsemble): Run => ({
   ...run,
-  refreshed: { version: live.configuration.version, unproven: unprovenIn(live) },
+  refreshed: { version: live.configuration.version, unreadyObservers: unreadyObserversIn(live) },
 })
 
 /** Notes a failed request. The next survey shows whether it has had its effect nevertheless. */

@@ -6,7 +6,7 @@ import { lineOf } from '../../configuration/server-lines.js'
 import type { Member, ServerId } from '../../core/configuration.js'
 import { toBigInt } from '../../core/zxid.js'
 import { openClient, REPORT_TIMEOUT_MS, type SurveyHost } from '../survey/access.js'
-import { type LiveEnsemble, standingOf } from './live-ensemble.js'
+import { type LiveEnsemble, healthOf } from './live-ensemble.js'
 
 /** The member to add or update, and the one to remove. */
 export interface MemberRequest {
@@ -26,9 +26,9 @@ export const sendRequest = async (
   live: LiveEnsemble,
   { joining, leaving }: MemberRequest,
 ): Promise<Either<string, void>> => {
-  const ready = live.configuration.members.filter((member) => standingOf(live, member) === 'Ready')
-  const visit = { credentials, connectTimeoutMs: REPORT_TIMEOUT_MS, requestTimeoutMs: REQUEST_TIMEOUT_MS }
-  const openAt = (members: readonly Member[]) => openClient(host, members.flatMap(clientAddressOf), visit)
+  const ready = live.configuration.members.filter((member) => healthOf(live, member) === 'Ready')
+  const options = { credentials, connectTimeoutMs: REPORT_TIMEOUT_MS, requestTimeoutMs: REQUEST_TIMEOUT_MS }
+  const openAt = (members: readonly Member[]) => openClient(host, members.flatMap(clientAddressOf), options)
   try {
     // At the leader, the admin's certificate suffices even if the password file is outdated. But with `leaderServes=no`,
     // the leader accepts no client.

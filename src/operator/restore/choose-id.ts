@@ -58,7 +58,7 @@ const drawId = (
         `--ensemble-id is missing. Restore server ${lowest} first, and run the command that it prints. ` +
         'If that server is unavailable, see docs/hand-written.md#if-a-host-is-unavailable',
     })
-  const known = local.reduce((highest, old) => Math.max(highest, reachedBy(old)), reached)
+  const known = local.reduce((highest, old) => Math.max(highest, epochReachedBy(old)), reached)
   const epoch = Math.max(backup.zxid.epoch, known) + epochLimits.step
   if (epoch < RESERVED_EPOCH) return right(makeId(epoch, random, backup, first.server.ensemble))
   return left({
@@ -67,7 +67,7 @@ const drawId = (
   })
 }
 
-const reachedBy = ({ epoch, server }: OldData): Epoch => Math.max(epoch, epochInId(server.ensembleId))
+const epochReachedBy = ({ epoch, server }: OldData): Epoch => Math.max(epoch, epochInId(server.ensembleId))
 
 /** Returns a failure if the server would differ from the first restored one, has used the id, or is beyond it. */
 const checkId = (id: string, backup: Backup, old: OldData): RestoreFailure | undefined => {
@@ -80,7 +80,7 @@ const checkId = (id: string, backup: Backup, old: OldData): RestoreFailure | und
         'Use the same backup and server lines for every server, and the id that the first restore printed',
     }
   const isRepeated = identity.ensemble === UNFINISHED_RESTORE || (identity.ensemble === id && isUnused)
-  if (isRepeated && reachedBy(old) <= epochInId(id)) return undefined
+  if (isRepeated && epochReachedBy(old) <= epochInId(id)) return undefined
   if (identity.ensemble === id || server.ensembleId === id)
     return {
       code: 'used-id',
@@ -92,7 +92,7 @@ const checkId = (id: string, backup: Backup, old: OldData): RestoreFailure | und
   return {
     code: 'low-epoch',
     text:
-      `server ${server.self} has reached epoch ${reachedBy(old)}, so zxids could fall. If this is the id of a restore in ` +
-      `progress, repeat its first command with --reached ${reachedBy(old)}, and use the new id on all other servers`,
+      `server ${server.self} has reached epoch ${epochReachedBy(old)}, so zxids could fall. If this is the id of a restore in ` +
+      `progress, repeat its first command with --reached ${epochReachedBy(old)}, and use the new id on all other servers`,
   }
 }

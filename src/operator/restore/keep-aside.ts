@@ -6,7 +6,7 @@ import { removeDurably, replaceFile } from '../../storage/files/file-operations.
 import { INITIALIZE, SUPERBLOCK } from '../../storage/files/names.js'
 import { BLANK, encodeSuperblock } from '../../storage/superblock/superblock.js'
 import { UNFINISHED_RESTORE } from '../backup/read-directory.js'
-import { type OldData, versionIn } from './old-data.js'
+import { type OldData, versionDirectoryOf } from './old-data.js'
 
 const KEPT_PREFIX = 'before-restore-'
 /** The name of such a folder until it has all files. */
@@ -23,13 +23,13 @@ export const keepAside = async (files: Files, old: OldData, newId: string): Prom
   const parents = new Set([await files.realPath(old.server.dataDir), await files.realPath(old.server.dataLogDir)])
   const folder = KEPT_PREFIX + new Date().toISOString().replaceAll(/[-:]/g, '')
   for (const parent of parents) {
-    await files.makeDirectory(versionIn(parent))
+    await files.makeDirectory(versionDirectoryOf(parent))
     await removeDurably(files, parent, INITIALIZE)
-    await linkFiles(files, versionIn(parent), folder)
+    await linkFiles(files, versionDirectoryOf(parent), folder)
   }
   await markUnfinished(files, old, newId)
   const kept: string[] = []
-  for (const directory of [...parents].map(versionIn)) {
+  for (const directory of [...parents].map(versionDirectoryOf)) {
     for (const name of await filesIn(files, directory))
       if (name !== SUPERBLOCK) await files.remove(path.join(directory, name))
     await files.syncDirectory(directory)
@@ -44,7 +44,7 @@ const linkFiles = async (files: Files, directory: string, folder: string): Promi
   const names = await filesIn(files, directory)
   if (names.length === 0) return
   const partial = path.join(directory, PARTIAL)
-  const target = versionIn(partial)
+  const target = versionDirectoryOf(partial)
   await files.makeDirectory(target)
   for (const name of await files.list(target)) await files.remove(path.join(target, name))
   for (const name of names) await files.link(path.join(directory, name), path.join(target, name))
@@ -73,5 +73,5 @@ const markUnfinished = (files: Files, old: OldData, newId: string): Promise<void
     committed: last,
     configuration: members,
   })
-  return replaceFile(files, versionIn(server.dataDir), SUPERBLOCK, bytes)
+  return replaceFile(files, versionDirectoryOf(server.dataDir), SUPERBLOCK, bytes)
 }

@@ -41,8 +41,8 @@ export const readOldData = async (
   const directories = {
     host,
     fileSystem: readOnlyFiles(diskOf(host)),
-    dataDirectory: await host.files.realPath(server.dataDir).then(versionIn),
-    directory: await host.files.realPath(server.dataLogDir).then(versionIn),
+    dataDirectory: await host.files.realPath(server.dataDir).then(versionDirectoryOf),
+    directory: await host.files.realPath(server.dataLogDir).then(versionDirectoryOf),
     log: () => undefined,
   }
   const facts = await salvageFacts(directories, await openSuperblock(directories, { listed: undefined }))
@@ -59,4 +59,4 @@ export const readOldData = async (
 }
 
 /** Returns the directory that holds the files of a dataDir or dataLogDir. */
-export const versionIn = (directory: string): string => path.join(directory, VERSION_DIRECTORY)
+export const versionDirectoryOf = (directory: string): string => path.join(directory, VERSION_DIRECTORY)

@@ -28,7 +28,7 @@ import type { Backup, SnapshotHost } from '../backup/backup-file.js'
 import { chooseId, type IdOptions } from './choose-id.js'
 import { ID_RANDOM_BYTES } from './ensemble-id.js'
 import { keepAside } from './keep-aside.js'
-import { type OldData, readOldData, versionIn } from './old-data.js'
+import { type OldData, readOldData, versionDirectoryOf } from './old-data.js'
 import { findRunning, isLeftOut, newMembersOf, oldVotersOf } from './old-servers.js'
 import { type RestoreFailure, stillRunning } from './failure.js'
 import { type ReadConfiguration, readTarget, type Target, writeId } from './zoo-cfg.js'
@@ -175,7 +175,7 @@ const restoreInto = async (
   { ensembleId: ensemble, zxid }: Pick<Restored, 'ensembleId' | 'zxid'>,
 ): Promise<void> => {
   const { dataDir, self } = configuration
-  const directory = { host, fileSystem: host.files, dataDirectory: versionIn(dataDir) }
+  const directory = { host, fileSystem: host.files, dataDirectory: versionDirectoryOf(dataDir) }
   await writeMissingMyId(host.files, configuration)
   if (configuration.standalone) await restoreDirectory(directory, database, zxid, { ensemble })
   else await restoreDirectory(directory, database, zxid, { ensemble, server: self }, configuration)

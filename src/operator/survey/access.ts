@@ -13,25 +13,29 @@ import { type Access, type Membership, survey } from './survey.js'
 export type SurveyHost = Pick<Host, 'dial' | 'lookup' | 'reset' | 'randomBytes'>
 
 /** The credentials and the time limits of a short session. */
-export interface Visit {
+export interface SessionOptions {
   readonly credentials: readonly ClientCredential[]
   readonly connectTimeoutMs: number
   readonly requestTimeoutMs: number
 }
 
 /** Opens a session at the first of the servers that grants one. Rejects with a ZooKeeperError. */
-export const openClient = (host: SurveyHost, servers: readonly Address[], visit: Visit): Promise<Client> => {
+export const openClient = (host: SurveyHost, servers: readonly Address[], options: SessionOptions): Promise<Client> => {
   // Only callbacks fail in this way, and the operator's sessions have none.
   const reportError = (error: unknown): never => {
     throw error
   }
   const { randomBytes } = host
-  const transport = transportOver({ network: host, clock: globalClock, randomBytes, reportError }, servers, visit)
-  return establish(transport, '', visit)
+  const transport = transportOver({ network: host, clock: globalClock, randomBytes, reportError }, servers, options)
+  return establish(transport, '', options)
 }
 
 /** Returns the ways to ask any server. Only Apache ZooKeeper may need the credentials. */
-export const accessFrom = (host: SurveyHost, timeoutMs: number, credentials: Visit['credentials'] = []): Access => ({
+export const accessFrom = (
+  host: SurveyHost,
+  timeoutMs: number,
+  credentials: SessionOptions['credentials'] = [],
+): Access => ({
   send: (address, word) => fourLetter(address, word, timeoutMs, host.dial),
   readMembership: (address) =>
     openClient(host, [address], { credentials, connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs })
@@ -53,9 +57,9 @@ export const askForReports = async (
   { dial }: Pick<Host, 'dial'>,
   addresses: readonly Address[],
 ): Promise<readonly Report[]> => {
-  const sightings = await survey(addresses, {
+  const results = await survey(addresses, {
     send: (address, word) => fourLetter(address, word, REPORT_TIMEOUT_MS, dial),
     readMembership: () => Promise.resolve(undefined),
   })
-  return sightings.flatMap(({ report }) => report ?? [])
+  return results.flatMap(({ report }) => report ?? [])
 }

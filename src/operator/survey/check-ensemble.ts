@@ -1,7 +1,7 @@
 /** All of `zab status`, except for its output. */
 import { sleep } from '../../host/runtime/wait.js'
 import type { Address } from '../../addresses/host-port.js'
-import { accessFrom, type SurveyHost, type Visit } from './access.js'
+import { accessFrom, type SurveyHost, type SessionOptions } from './access.js'
 import { survey } from './survey.js'
 import { type Verdict, verdictOf } from './verdict.js'
 
@@ -15,7 +15,7 @@ const RETRY_MS = 1000
 export const checkEnsemble = async (
   host: SurveyHost,
   servers: readonly Address[],
-  credentials: Visit['credentials'] = [],
+  credentials: SessionOptions['credentials'] = [],
 ): Promise<Verdict> => {
   const access = accessFrom(host, STATUS_TIMEOUT_MS, credentials)
   for (let retries = RETRIES; ; retries -= 1) {

@@ -8,10 +8,10 @@ import { serversOf } from '../../server/reason.js'
 import { ensembleProperties } from '../../membership/ensemble-keys.js'
 import { showAddress } from '../../addresses/host-port.js'
 import { PUBLIC_KEY } from '../../service/session-key.js'
-import { isZab, type Sighting } from './survey.js'
+import { isZab, type SurveyResult } from './survey.js'
 
 /** A server that has stated its id. */
-export type Identified = Sighting & { readonly id: ServerId }
+export type IdentifiedServer = SurveyResult & { readonly id: ServerId }
 
 /** A check that has not passed. docs/monitoring.md explains each one. */
 export interface Finding {
@@ -49,7 +49,7 @@ export const unknown = withResult('unknown')
 export const idsOf = (servers: readonly { readonly id: ServerId }[]): readonly ServerId[] => servers.map(({ id }) => id)
 
 /** Returns the disagreements about members and ids. */
-export const compareIdentities = (servers: readonly Identified[]): readonly Finding[] => [
+export const compareIdentities = (servers: readonly IdentifiedServer[]): readonly Finding[] => [
   ...disagreement('members', servers, ({ configurations: [committed] = [] }) => committed && showMembers(committed)),
   ...disagreement('ensemble-id', servers, ({ report }) => report && `ensembleId ${report.ensembleId ?? 'unset'}`),
   ...disagreement('ensemble-id', servers, ({ report }) => report?.historyId && `data with the id ${report.historyId}`),
@@ -69,7 +69,7 @@ export const compareIdentities = (servers: readonly Identified[]): readonly Find
 ]
 
 /** Returns a finding for each server whose server lines are outdated, or cannot be written. */
-export const checkLines = (servers: readonly Identified[]): readonly Finding[] =>
+export const checkLines = (servers: readonly IdentifiedServer[]): readonly Finding[] =>
   servers.flatMap(({ id, report }) =>
     report?.linesProblem === undefined ? [] : [violated('lines', [id], report.linesProblem)],
   )
@@ -82,8 +82,8 @@ const MISSED_ADDITION_REMEDY =
  * voter does not list the added one either, so the result is unknown if it is the only source of addresses.
  */
 export const findMissedAdditions = (
-  servers: readonly Identified[],
-  sightings: readonly Sighting[],
+  servers: readonly IdentifiedServer[],
+  results: readonly SurveyResult[],
 ): readonly Finding[] => {
   const found = servers.flatMap((server) => {
     const ignored = idsOf(servers.filter((other) => hasMissedAddition(server, other, servers)))
@@ -92,7 +92,8 @@ export const findMissedAdditions = (
   })
   const isReconfigurable = servers.some(({ configurations = [] }) => configurations.some(isReplicated))
   // An operator who has named the silent voters is not relying on the list of this one.
-  const isNamed = (id: ServerId): boolean => sightings.some(({ expected, isGiven }) => isGiven && expected.includes(id))
+  const isNamed = (id: ServerId): boolean =>
+    results.some(({ expectedIds, isGiven }) => isGiven && expectedIds.includes(id))
   const isVoterDown = servers.flatMap(votersListedBy).some((id) => !idsOf(servers).includes(id) && !isNamed(id))
   if (found.length > 0 || !isReconfigurable || !isVoterDown) return found
   const text =
@@ -101,11 +102,15 @@ export const findMissedAdditions = (
   return [unknown('members', [], text)]
 }
 
-const votersListedBy = ({ configurations = [] }: Identified): readonly ServerId[] =>
+const votersListedBy = ({ configurations = [] }: IdentifiedServer): readonly ServerId[] =>
   configurations.flatMap(({ quorums }) => votersOf(quorums))
 
 /** Returns whether a later configuration has both as voters, and no running voter can vouch for `added` to `server`. */
-const hasMissedAddition = (server: Identified, added: Identified, servers: readonly Identified[]): boolean => {
+const hasMissedAddition = (
+  server: IdentifiedServer,
+  added: IdentifiedServer,
+  servers: readonly IdentifiedServer[],
+): boolean => {
   const [own, later] = [server.configurations?.at(-1), added.configurations?.at(-1)]
   if (own === undefined || later === undefined || !isAfter(later.version, own.version)) return false
   const trusted = [server, ...servers.filter(({ id }) => votersListedBy(server).includes(id))]
@@ -132,8 +137,8 @@ const REMEDIES: Readonly<Partial<Record<Finding['check'], string>>> = {
 /** Returns a finding if the servers that have a value do not all have the same one. */
 const disagreement = (
   check: Finding['check'],
-  servers: readonly Identified[],
-  valueOf: (server: Identified) => string | undefined,
+  servers: readonly IdentifiedServer[],
+  valueOf: (server: IdentifiedServer) => string | undefined,
 ): readonly Finding[] => {
   const values = [...new Set(servers.flatMap((server) => valueOf(server) ?? []))]
   const holdersOf = (value: string) => idsOf(servers.filter((server) => valueOf(server) === value))
@@ -142,14 +147,15 @@ const disagreement = (
   return values.length > 1 ? [violated(check, values.flatMap(holdersOf), `the servers disagree: ${text}${remedy}`)] : []
 }
 
-const keyIdsOf = ({ report }: Identified): readonly string[] => report?.keys.map(({ id }) => id) ?? [PUBLIC_KEY.id]
+const keyIdsOf = ({ report }: IdentifiedServer): readonly string[] =>
+  report?.keys.map(({ id }) => id) ?? [PUBLIC_KEY.id]
 
 /** Returns whether a stranger can resume a new session on this server. SESS-10. */
-export const acceptsPublicPasswords = (server: Identified): boolean =>
+export const acceptsPublicPasswords = (server: IdentifiedServer): boolean =>
   server.report?.protectsNewSessions !== true && keyIdsOf(server).includes(PUBLIC_KEY.id)
 
 /** Checks that each server accepts the passwords of all others, which also holds during a rotation, and their logins. */
-export const compareSecrets = (servers: readonly Identified[]): readonly Finding[] => {
+export const compareSecrets = (servers: readonly IdentifiedServer[]): readonly Finding[] => {
   const unreported = servers.filter((server) => server.report === undefined && isZab(server))
   if (unreported.length > 0) return unreported.map(({ id }) => unknown('secrets', [id], 'the server sends no report'))
   const issuing = servers.flatMap((server) => keyIdsOf(server).slice(0, 1))
@@ -162,11 +168,11 @@ export const compareSecrets = (servers: readonly Identified[]): readonly Finding
 }
 
 /** A new server follows the leader before a reconfiguration adds it. That is healthy, but counts for no quorum. */
-export const roleOf = ({ id, role, configurations: [committed] = [] }: Sighting): string | null =>
+export const roleOf = ({ id, role, configurations: [committed] = [] }: SurveyResult): string | null =>
   role === 'follower' && committed?.members.every((member) => member.id !== id) === true ? 'non-member' : (role ?? null)
 
 /** Returns what does not fit a server, including the data and the clients that it would get from the others. */
-export const misfitsOn = ({ report }: Identified, servers: readonly Identified[]): readonly Misfit[] => {
+export const misfitsOn = ({ report }: IdentifiedServer, servers: readonly IdentifiedServer[]): readonly Misfit[] => {
   if (report === undefined) return []
   const { capacity, misfits, problem } = report
   const loads = servers.flatMap(({ load }) => load ?? [])
@@ -190,14 +196,14 @@ export const isOverload = ({ resource }: Misfit): boolean => resource === 'watch
  * Returns whether a follower's misfit would make it a worse leader than the present one. The limits decide, because
  * both hold the same data, but report it at different times. For ACLs, the limit is 0 and the amounts differ.
  */
-export const isWorse = (misfit: Misfit, ofLeader: readonly Misfit[]): boolean => {
+export const isWorseThanLeader = (misfit: Misfit, ofLeader: readonly Misfit[]): boolean => {
   const present = ofLeader.find(({ resource }) => resource === misfit.resource)
   if (present === undefined || isOverload(misfit)) return true
   return misfit.resource === 'acls' ? misfit.used > present.used : misfit.limit < present.limit
 }
 
 /** Returns the misfits of all servers. In a mixed ensemble, the load of Apache ZooKeeper's servers must be known. */
-export const compareLoads = (servers: readonly Identified[]): readonly Finding[] =>
+export const compareLoads = (servers: readonly IdentifiedServer[]): readonly Finding[] =>
   servers.flatMap((server) =>
     server.load === undefined && servers.some(({ report }) => report !== undefined)
       ? [unknown('fit', [server.id], 'it does not report its watches. Remedy: add mntr to its 4lw.commands.whitelist')]

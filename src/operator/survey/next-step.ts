@@ -7,14 +7,14 @@ import { serversOf } from '../../server/reason.js'
 import { NO_LEADER } from '../../server/reports/waiting.js'
 import { showAddress } from '../../addresses/host-port.js'
 import { LOCAL_SERVER } from '../../client/connect-string.js'
-import { type Finding, type Identified, idsOf, splitRemedy } from './findings.js'
-import type { Sighting, Silence } from './survey.js'
+import { type Finding, type IdentifiedServer, idsOf, splitRemedy } from './findings.js'
+import type { SurveyResult, Silence } from './survey.js'
 
 /** What `zab status` has found. */
 export interface Situation {
-  readonly sightings: readonly Sighting[]
-  readonly servers: readonly Identified[]
-  readonly leader: Identified | undefined
+  readonly results: readonly SurveyResult[]
+  readonly servers: readonly IdentifiedServer[]
+  readonly leader: IdentifiedServer | undefined
   readonly findings: readonly Finding[]
 }
 
@@ -45,7 +45,10 @@ const stopRemoved: AdviceRule = ({ leader, servers }) => {
 }
 
 /** A server that is about to join has not received a replicated configuration yet. */
-const isRemoved = ({ id, problem, report, configurations: [own] = [] }: Identified, leader: Identified): boolean => {
+const isRemoved = (
+  { id, problem, report, configurations: [own] = [] }: IdentifiedServer,
+  leader: IdentifiedServer,
+): boolean => {
   const [current] = leader.configurations ?? []
   if (problem === undefined || own === undefined || current === undefined) return false
   const isSameEnsemble = report?.ensembleId === leader.report?.ensembleId
@@ -97,8 +100,8 @@ const connectPeers: AdviceRule = ({ leader, servers }) => {
 const ifSilent =
   (silence: Silence, advise: (subject: string, situation: Situation, ids: readonly ServerId[]) => string): AdviceRule =>
   (situation) => {
-    const silent = situation.sightings.filter((sighting) => sighting.silence === silence)
-    const ids = [...new Set(silent.flatMap(({ expected }) => expected))].toSorted((one, other) => one - other)
+    const silent = situation.results.filter((result) => result.silence === silence)
+    const ids = [...new Set(silent.flatMap(({ expectedIds }) => expectedIds))].toSorted((one, other) => one - other)
     if (ids.length > 0) return { servers: ids, text: advise(serversOf(ids), situation, ids) }
     const addresses = silent.filter(({ isGiven }) => isGiven).map(({ address }) => showAddress(address))
     if (addresses.length === 0 || situation.servers.length > 0) return undefined
@@ -108,8 +111,8 @@ const ifSilent =
 
 const NAME_CLIENT_FILE = 'set ZAB_CLIENT to ensemble/clients/admin.properties, as in docs/install.md#connect-clients'
 
-const nameEnsemble: AdviceRule = ({ sightings }) =>
-  sightings.every(({ address, silence }) => silence === 'Down' && showAddress(address) === showAddress(LOCAL_SERVER))
+const nameEnsemble: AdviceRule = ({ results }) =>
+  results.every(({ address, silence }) => silence === 'Down' && showAddress(address) === showAddress(LOCAL_SERVER))
     ? { servers: [], text: `unless a server should run on this machine, pass an address, or ${NAME_CLIENT_FILE}` }
     : undefined
 
@@ -128,9 +131,9 @@ const useCredentials = ifSilent(
     `if the port uses TLS, ${NAME_CLIENT_FILE}. If it is set, the log of ${subject} says why the connection is refused`,
 )
 
-const startServers = ifSilent('Down', (subject, { leader, sightings }, ids) => {
+const startServers = ifSilent('Down', (subject, { leader, results }, ids) => {
   // Only a refused connection shows that no server listens.
-  const mayRun = sightings.some(({ problem, silence }) => silence === 'Down' && !problem?.includes('ECONNREFUSED'))
+  const mayRun = results.some(({ problem, silence }) => silence === 'Down' && !problem?.includes('ECONNREFUSED'))
   const start = `start ${subject}${mayRun ? '. If a server runs already, check that this machine can reach it' : ''}`
   const readLog = 'If a server exits, its log says why'
   if (leader === undefined) return `${start}. ${readLog}. See ${NO_LEADER}`
@@ -145,9 +148,9 @@ const startServers = ifSilent('Down', (subject, { leader, sightings }, ids) => {
 })
 
 /** A colleague may have replaced a host since the operator's client file was written. */
-const refreshAddresses: AdviceRule = ({ leader, sightings }) => {
-  const silent = sightings.filter(({ id, isGiven, role }) => isGiven && id === undefined && role === undefined)
-  if (leader === undefined || silent.length === 0 || sightings.some(({ expected }) => expected.length > 0))
+const refreshAddresses: AdviceRule = ({ leader, results }) => {
+  const silent = results.filter(({ id, isGiven, role }) => isGiven && id === undefined && role === undefined)
+  if (leader === undefined || silent.length === 0 || results.some(({ expectedIds }) => expectedIds.length > 0))
     return undefined
   const addresses = silent.map(({ address }) => showAddress(address)).join(', ')
   return {

@@ -16,7 +16,7 @@ import { readJson } from '../../text/json.js'
 export type Silence = 'Down' | 'Expired' | 'Untrusted' | 'Closed'
 
 /** What a server has said about itself. A field is absent if it is unknown. */
-export interface Statement {
+export interface ServerInfo {
   /** The mode in `srvr`, or `not serving`. Absent if no server has responded. */
   readonly role?: string
   /** Why the server is not ready, or why there is no response. */
@@ -34,12 +34,12 @@ export interface Statement {
 }
 
 /** The result for one address. */
-export interface Sighting extends Statement {
+export interface SurveyResult extends ServerInfo {
   readonly address: Address
   /** Whether the operator has named the address. */
   readonly isGiven: boolean
   /** The members that should be at this address. */
-  readonly expected: readonly ServerId[]
+  readonly expectedIds: readonly ServerId[]
 }
 
 /** The ways to ask a server. */
@@ -59,14 +59,14 @@ export interface Membership {
 const MAX_ROUNDS = 5
 
 /** Asks the given addresses, and then those of all members that have not responded. Asks each address once. */
-export const survey = async (given: readonly Address[], access: Access): Promise<readonly Sighting[]> => {
-  let asked: readonly Omit<Sighting, 'expected'>[] = []
+export const survey = async (given: readonly Address[], access: Access): Promise<readonly SurveyResult[]> => {
+  let asked: readonly Omit<SurveyResult, 'expectedIds'>[] = []
   let leads: readonly { readonly id: ServerId; readonly addresses: readonly Address[] }[] = []
   const isNew = (address: Address): boolean => !asked.some((each) => isSame(each.address, address))
   for (let round = 0, next = given; round < MAX_ROUNDS && next.length > 0; round += 1) {
     const distinct = new Map(next.map((address) => [showAddress(address), address]))
-    const visit = async (address: Address) => ({ ...(await ask(address, access)), address, isGiven: round === 0 })
-    asked = asked.concat(await Promise.all(Array.from(distinct.values(), visit)))
+    const askAt = async (address: Address) => ({ ...(await ask(address, access)), address, isGiven: round === 0 })
+    asked = asked.concat(await Promise.all(Array.from(distinct.values(), askAt)))
     leads = asked.flatMap(({ address, configurations = [] }) =>
       configurations
         .flatMap(({ members }) => members)
@@ -77,7 +77,9 @@ export const survey = async (given: readonly Address[], access: Access): Promise
   }
   return asked.map((each) => ({
     ...each,
-    expected: leads.filter(({ addresses }) => addresses.some((one) => isSame(one, each.address))).map(({ id }) => id),
+    expectedIds: leads
+      .filter(({ addresses }) => addresses.some((one) => isSame(one, each.address)))
+      .map(({ id }) => id),
   }))
 }
 
@@ -96,10 +98,10 @@ const clientAddressesOf = ({ clientAddress, host }: Member, port: number): reado
 }
 
 /** Returns whether a server has stated that it runs this implementation. */
-export const isZab = ({ version }: Statement): boolean => version?.includes('-zab') === true
+export const isZab = ({ version }: ServerInfo): boolean => version?.includes('-zab') === true
 
 /** Begins with `srvr`, because Apache ZooKeeper logs a warning about a word that it does not know. */
-const ask = async (address: Address, access: Access): Promise<Statement> => {
+const ask = async (address: Address, access: Access): Promise<ServerInfo> => {
   const summary = readSummary(await access.send(address, 'srvr'))
   if (summary.role === undefined) return summary
   const send = async (word: string): Promise<string> => getOrElse(() => '')(await access.send(address, word))
@@ -121,14 +123,14 @@ const ask = async (address: Address, access: Access): Promise<Statement> => {
   return { ...summary, ...identity, settings: settingsIn(conf), load: loadIn(await send('mntr')) }
 }
 
-const identify = ({ role }: Statement, id: ServerId, texts: readonly string[]) => ({
+const identify = ({ role }: ServerInfo, id: ServerId, texts: readonly string[]) => ({
   id,
   configurations:
     role === 'standalone' ? [staticConfiguration([id])] : texts.flatMap((text) => configurationFrom(text) ?? []),
 })
 
 /** Interprets the response to `srvr`, or a connection error (Left). */
-export const readSummary = (response: Either<string, string>): Statement => {
+export const readSummary = (response: Either<string, string>): ServerInfo => {
   if (isLeft(response)) return { problem: `no response: ${response.left}`, silence: silenceOf(response.left) }
   const text = response.right
   if (text === '')

@@ -5,7 +5,7 @@ import * as Zxids from '../../core/zxid.js'
 import { serversOf } from '../../server/reason.js'
 import { showAddress } from '../../addresses/host-port.js'
 import { type Drift, driftAmong } from './drift.js'
-import { type Finding, type Identified, isOverload, isWorse } from './findings.js'
+import { type Finding, type IdentifiedServer, isOverload, isWorseThanLeader } from './findings.js'
 import {
   acceptsPublicPasswords,
   checkLines,
@@ -20,7 +20,7 @@ import {
   violated,
 } from './findings.js'
 import { type NextStep, nextStepOf } from './next-step.js'
-import { isZab, type Sighting } from './survey.js'
+import { isZab, type SurveyResult } from './survey.js'
 
 export type Answer = 'yes' | 'no' | 'unknown'
 
@@ -56,19 +56,19 @@ export interface Verdict {
 }
 
 interface Ensemble {
-  readonly servers: readonly Identified[]
+  readonly servers: readonly IdentifiedServer[]
   readonly rows: readonly Row[]
-  readonly leader: Identified
+  readonly leader: IdentifiedServer
   /** The committed and pending quorum systems of all ready servers. The next leader may use any of them. */
   readonly systems: readonly QuorumSystem[]
 }
 
 /** Returns the verdict on a survey. Only what a server has confirmed counts in favor of the ensemble. */
-export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
-  const servers = distinctServers(sightings)
+export const verdictOf = (results: readonly SurveyResult[]): Verdict => {
+  const servers = distinctServers(results)
   const leaders = servers.filter(({ role }) => role === 'leader' || role === 'standalone')
   const leader = leaders.length === 1 ? leaders[0] : undefined
-  const rows = rowsOf(sightings, servers, leader)
+  const rows = rowsOf(results, servers, leader)
   const counted = servers.filter((server) => server === leader || server.problem === undefined)
   const systems = configurationsOf(counted).map(({ quorums }) => quorums)
   const { findings: ofFailover, ...outlook } =
@@ -84,11 +84,11 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
     ...compareLoads(servers),
     ...brokenPaths(members, rows),
     ...ofFailover,
-    ...(leaders.length === 0 ? findMissedAdditions(servers, sightings) : []),
+    ...(leaders.length === 0 ? findMissedAdditions(servers, results) : []),
   ]
   const worst = findings.find((finding) => finding.result === 'violated') ?? findings[0]
   const overloadedByStop = idsOf(servers.filter((server) => misfitsOn(server, servers).some(isOverload)))
-  const nextStep = nextStepOf({ sightings, servers, leader, findings })
+  const nextStep = nextStepOf({ results, servers, leader, findings })
   const result = worst?.result ?? 'held'
   const protectsNewSessions = protectionOf(servers, rows)
   const drift = driftAmong(servers)
@@ -96,7 +96,7 @@ export const verdictOf = (sightings: readonly Sighting[]): Verdict => {
 }
 
 /** A server that is not ready may not have learned the ensemble's secret yet, or may return with other settings. */
-const protectionOf = (servers: readonly Identified[], rows: readonly Row[]): Answer => {
+const protectionOf = (servers: readonly IdentifiedServer[], rows: readonly Row[]): Answer => {
   const known = servers.filter(
     (server) => server.problem === undefined && (server.report !== undefined || !isZab(server)),
   )
@@ -107,40 +107,41 @@ const protectionOf = (servers: readonly Identified[], rows: readonly Row[]): Ans
 // --- The members
 
 /** Returns each process once, even if it has responded at several addresses. */
-const distinctServers = (sightings: readonly Sighting[]): readonly Identified[] => {
-  const identified = sightings.filter((sighting): sighting is Identified => sighting.id !== undefined)
+const distinctServers = (results: readonly SurveyResult[]): readonly IdentifiedServer[] => {
+  const identified = results.filter((result): result is IdentifiedServer => result.id !== undefined)
   const byProcess = new Map(identified.map((server) => [`${server.id} ${server.report?.startedAtMs ?? ''}`, server]))
   return [...byProcess.values()].toSorted((one, other) => one.id - other.id)
 }
 
-const configurationsOf = (servers: readonly Identified[]): readonly Configuration[] =>
+const configurationsOf = (servers: readonly IdentifiedServer[]): readonly Configuration[] =>
   servers.flatMap(({ configurations = [] }) => configurations)
 
 /** Lists every server that any server names, and then the given addresses that remain unexplained. */
 const rowsOf = (
-  sightings: readonly Sighting[],
-  servers: readonly Identified[],
-  leader?: Identified,
+  results: readonly SurveyResult[],
+  servers: readonly IdentifiedServer[],
+  leader?: IdentifiedServer,
 ): readonly Row[] => {
   const ids = new Set(idsOf([...servers, ...configurationsOf(servers).flatMap(({ members }) => members)]))
-  const anonymous = sightings.filter(({ id }) => id === undefined)
+  const anonymous = results.filter(({ id }) => id === undefined)
   const members = [...ids]
     .toSorted((one, other) => one - other)
     .map((id) => {
-      const sighting = servers.find((each) => each.id === id) ?? anonymous.find(({ expected }) => expected.includes(id))
-      return rowOf(id, sighting, leader?.report?.members.find((member) => member.id === id)?.status)
+      const result =
+        servers.find((each) => each.id === id) ?? anonymous.find(({ expectedIds }) => expectedIds.includes(id))
+      return rowOf(id, result, leader?.report?.members.find((member) => member.id === id)?.status)
     })
-  const others = anonymous.filter(({ expected, isGiven }) => isGiven && expected.length === 0)
-  return [...members, ...others.map((sighting) => rowOf(null, sighting, undefined))]
+  const others = anonymous.filter(({ expectedIds, isGiven }) => isGiven && expectedIds.length === 0)
+  return [...members, ...others.map((result) => rowOf(null, result, undefined))]
 }
 
-const rowOf = (id: Row['id'], sighting: Sighting | undefined, atLeader: string | undefined): Row => ({
+const rowOf = (id: Row['id'], result: SurveyResult | undefined, atLeader: string | undefined): Row => ({
   id,
-  address: sighting === undefined ? null : showAddress(sighting.address),
-  role: sighting === undefined ? null : roleOf(sighting),
-  version: sighting?.version?.split(',')[0] ?? null,
-  zxid: showZxid(sighting?.zxid),
-  ...readinessOf(sighting, atLeader),
+  address: result === undefined ? null : showAddress(result.address),
+  role: result === undefined ? null : roleOf(result),
+  version: result?.version?.split(',')[0] ?? null,
+  zxid: showZxid(result?.zxid),
+  ...readinessOf(result, atLeader),
 })
 
 /** Converts the hexadecimal form that servers send. Apache ZooKeeper sends −1 if it has no data yet. */
@@ -150,13 +151,16 @@ const showZxid = (text = ''): string | null => {
 }
 
 /** Combines a server's own statement with its status at the leader, which is undefined if no leader reports it. */
-const readinessOf = (sighting: Sighting | undefined, atLeader: string | undefined): Pick<Row, 'ready' | 'problem'> => {
-  if (sighting?.role !== undefined && sighting.problem !== undefined) return { ready: 'no', problem: sighting.problem }
+const readinessOf = (
+  result: SurveyResult | undefined,
+  atLeader: string | undefined,
+): Pick<Row, 'ready' | 'problem'> => {
+  if (result?.role !== undefined && result.problem !== undefined) return { ready: 'no', problem: result.problem }
   const isAbsent = atLeader === 'disconnected' || atLeader === 'synchronizing'
   const reasons = atLeader === undefined ? [] : [`the leader reports it as ${atLeader}`]
-  if (sighting === undefined) reasons.push('it is not at the expected client address. Remedy: pass its address too')
-  else if (sighting.id === undefined)
-    reasons.push(sighting.problem ?? 'it does not report its id. Remedy: add conf to its 4lw.commands.whitelist')
+  if (result === undefined) reasons.push('it is not at the expected client address. Remedy: pass its address too')
+  else if (result.id === undefined)
+    reasons.push(result.problem ?? 'it does not report its id. Remedy: add conf to its 4lw.commands.whitelist')
   else if (!isAbsent) return { ready: 'yes', problem: null }
   return { ready: isAbsent ? 'no' : 'unknown', problem: reasons.join('; ') }
 }
@@ -184,7 +188,7 @@ type Outlook = Pick<Verdict, 'survivesLeaderLoss' | 'mayStop' | 'findings'>
 const IF_SEVERAL_LEAD =
   'repeat this command. If several servers still lead, follow docs/troubleshooting.md#diverged-histories'
 
-const withoutLeader = (leaders: readonly Identified[], rows: readonly Row[]): Outlook => {
+const withoutLeader = (leaders: readonly IdentifiedServer[], rows: readonly Row[]): Outlook => {
   const isCertain = leaders.length > 1 || rows.every(({ ready }) => ready === 'no')
   const text =
     leaders.length > 1
@@ -227,7 +231,7 @@ const survivalOf = (ensemble: Ensemble): readonly [Answer, reason: string] => {
   if (!possible.some((id) => isCandidate(id) && hasQuorum(ensemble, mayReach(id))))
     return ['no', 'no follower can reach a quorum without the leader']
   const misfits = servers.filter(({ id }) => certain.includes(id)).flatMap((server) => misfitsOn(server, servers))
-  if (misfits.some((misfit) => isWorse(misfit, misfitsOn(leader, servers))))
+  if (misfits.some((misfit) => isWorseThanLeader(misfit, misfitsOn(leader, servers))))
     return ['no', 'a server that could become the leader cannot handle the data or the clients']
   if (compareLoads(servers).some(({ result }) => result === 'unknown'))
     return ['unknown', 'it is unknown whether the remaining servers have room for all clients']
@@ -251,7 +255,7 @@ const hasQuorum = ({ systems }: Ensemble, ids: readonly ServerId[]): boolean =>
   systems.every((system) => isQuorum(system, (id) => ids.includes(id)))
 
 /** Returns whether two servers can reach each other. Each one that sends a report must have tested its direction. */
-const pathOf = (servers: readonly Identified[], one: ServerId, other: ServerId): Answer => {
+const pathOf = (servers: readonly IdentifiedServer[], one: ServerId, other: ServerId): Answer => {
   if (one === other) return 'yes'
   const reports = servers.flatMap(({ id, report }) => (id === one || id === other ? (report ?? []) : []))
   // Both may follow a leader without an id, but they ignore each other's votes (RECV-16).
@@ -265,7 +269,7 @@ const REPAIR_PATH =
   'check the firewall, host names and certificates before you stop any server. See docs/operate.md#failover-paths'
 
 /** Omits the paths to a server that does not respond at all, because that server has a finding of its own. */
-const brokenPaths = (servers: readonly Identified[], rows: readonly Row[]): readonly Finding[] =>
+const brokenPaths = (servers: readonly IdentifiedServer[], rows: readonly Row[]): readonly Finding[] =>
   servers.flatMap(({ id, report }) =>
     (report?.paths ?? []).flatMap(({ to, problem }) =>
       problem === undefined || rows.some((row) => row.id === to && row.role === null && row.ready === 'no')

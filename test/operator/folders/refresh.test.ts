@@ -86,8 +86,8 @@ it('updates a client file in UTF-16, and saves it as UTF-8', async () => {
 
 it('gives clients the address of a server only once it has served', async () => {
   const mine = await created()
-  const addresses = async (unproven: readonly number[]) => {
-    value(await refreshFolders(mine.host, OUT, { ...mine.live([1, 4]), unproven }))
+  const addresses = async (unreadyObservers: readonly number[]) => {
+    value(await refreshFolders(mine.host, OUT, { ...mine.live([1, 4]), unreadyObservers }))
     value(await renewCertificates(mine.host, OUT))
     return valueIn(mine.read('clients/program.properties'), 'zab.servers')
   }

@@ -107,7 +107,7 @@ export class Workstation {
       lastId: 0,
       sessionKeyIds: keys.map(reportedIdOf),
       revocations: new Map(),
-      unproven: [],
+      unreadyObservers: [],
     }
   }
 

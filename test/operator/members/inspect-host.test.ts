@@ -2,7 +2,7 @@
 import { Socket } from 'node:net'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { NOT_SERVING } from '../../../src/admin/commands.js'
-import { inspectSite } from '../../../src/operator/members/inspect-host.js'
+import { inspectHost } from '../../../src/operator/members/inspect-host.js'
 import { REPORT_TIMEOUT_MS } from '../../../src/operator/survey/access.js'
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }))
@@ -28,11 +28,11 @@ const lookup = (name: string): Promise<readonly string[]> =>
 
 const inspect = async (host: string, respond: (socket: Socket) => unknown = () => undefined) => {
   const socket = new Socket()
-  const inspecting = inspectSite({ dial: () => socket, lookup }, { host, port: 2281 }, MEMBERS)
+  const inspecting = inspectHost({ dial: () => socket, lookup }, { host, port: 2281 }, MEMBERS)
   respond(socket)
   await vi.advanceTimersByTimeAsync(REPORT_TIMEOUT_MS)
-  const site = await inspecting
-  return { ...site, neighbours: site.neighbours.map(({ id }) => id) }
+  const inspection = await inspecting
+  return { ...inspection, neighbours: inspection.neighbours.map(({ id }) => id) }
 }
 
 it.each([

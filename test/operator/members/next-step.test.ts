@@ -4,7 +4,7 @@ import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
 import {
   type Change,
   type Evidence,
-  isOver,
+  isReplacementOver,
   nextStep,
   removedBy,
   type ChangeStep,
@@ -41,7 +41,7 @@ const liveIn = (situation: Situation) => liveEnsembleOf(reportsIn(situation)) ??
 /** This directory has begun the replacement of `old` by any of the servers 4 and 5. */
 const begun = (change: Change): Evidence => ({
   replacements: [4, 5].map((successor) => ({ old: removedBy(change) ?? 0, successor })),
-  site: undefined,
+  inspection: undefined,
 })
 
 const FIVE = [1, 2, 3, 4, 5]
@@ -142,7 +142,7 @@ it.each<[string, Change, Situation, string]>([
     { old: 3, successor: 4 },
     { old: 2, successor: 5 },
   ]
-  expect(summaryOf(nextStep(change, liveIn(situation), { replacements, site: undefined }))).toBe(expected)
+  expect(summaryOf(nextStep(change, liveIn(situation), { replacements, inspection: undefined }))).toBe(expected)
 })
 
 const SECOND_PORT: Change = { kind: 'Add', address: { host: 'H1.', port: 2282 }, role: 'observer', replaces: undefined }
@@ -160,8 +160,8 @@ it.each<[string, Change, Situation, neighbours: readonly number[], isOccupied: b
 ])('%s', (_, change, situation, ids, isOccupied, expected) => {
   const live = liveIn(situation)
   const neighbours = live.configuration.members.filter(({ id }) => ids.includes(id))
-  const site = { neighbours, isOccupied, isResolved: true }
-  expect(summaryOf(nextStep(change, live, { replacements: [], site }))).toBe(expected)
+  const inspection = { neighbours, isOccupied, isResolved: true }
+  expect(summaryOf(nextStep(change, live, { replacements: [], inspection }))).toBe(expected)
 })
 
 it.each<[string, Change, Situation, boolean]>([
@@ -170,7 +170,7 @@ it.each<[string, Change, Situation, boolean]>([
   ['the operator keeps both servers', add('h4'), { voters: FOUR }, true],
   ['the operator changes another server', add('h5'), { voters: FIVE }, false],
 ])('decides whether a replacement is over if %s', (_, change, situation, expected) => {
-  expect(isOver({ old: 3, successor: 4 }, change, liveIn(situation))).toBe(expected)
+  expect(isReplacementOver({ old: 3, successor: 4 }, change, liveIn(situation))).toBe(expected)
 })
 
 it('refuses an ensemble that takes its members from zoo.cfg', () => {

@@ -3,7 +3,13 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { expect, it } from 'vitest'
 import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
 import type { Change } from '../../../src/operator/members/next-step.js'
-import { afterFailure, afterRefresh, decide, type Run, unprovenIn } from '../../../src/operator/members/pacing.js'
+import {
+  afterFailure,
+  afterRefresh,
+  decide,
+  type Run,
+  unreadyObserversIn,
+} from '../../../src/operator/members/pacing.js'
 import { reportsIn, type Situation } from './reports.js'
 
 const ADD: Change = { kind: 'Add', address: { host: 'h4', port: 2281 }, role: 'participant', replaces: undefined }
@@ -12,10 +18,10 @@ const SURVEY_MS = 4000
 
 const seenIn = (situation: Situation) => {
   const live = liveEnsembleOf(reportsIn(situation))
-  return live && { live, replacements: [], site: undefined }
+  return live && { live, replacements: [], inspection: undefined }
 }
 
-/** Passes through the situations, one per survey. Returns the due steps, and the refreshes with their unproven servers. */
+/** Passes through the situations, one per survey. Returns the due steps, and the refreshes with their unready observers. */
 const follow = (change: Change, situations: readonly Situation[]): readonly string[] => {
   let run: Run = {}
   return situations.flatMap((situation, index) => {
@@ -24,7 +30,9 @@ const follow = (change: Change, situations: readonly Situation[]): readonly stri
     const refreshed = mustRefresh ? (seen?.live ?? expect.fail()) : undefined
     run = refreshed === undefined ? next.run : afterRefresh(next.run, refreshed)
     return [
-      ...(refreshed ? [['refresh', refreshed.configuration.version.counter, ...unprovenIn(refreshed)].join(' ')] : []),
+      ...(refreshed
+        ? [['refresh', refreshed.configuration.version.counter, ...unreadyObserversIn(refreshed)].join(' ')]
+        : []),
       ...(isDue ? [step.kind === 'Refuse' ? step.refusal.code : step.kind] : []),
     ]
   })

@@ -15,7 +15,7 @@ const APACHE = 'Zookeeper version: 3.9.6\nMode: follower\n'
 const surveyOf = async (respond: (host: string) => Readonly<Record<string, string>> | undefined) => {
   const words: string[] = []
   const given = ['h1', 'h1'].map((host) => ({ host, port: 2181 }))
-  const sightings = await survey(given, {
+  const results = await survey(given, {
     send: async ({ host }, word) => {
       words.push(word)
       const response = respond(host)?.[word]
@@ -23,7 +23,7 @@ const surveyOf = async (respond: (host: string) => Readonly<Record<string, strin
     },
     readMembership: async () => undefined,
   })
-  return { sightings, words }
+  return { results, words }
 }
 
 const listing = (id: number, line: string) => ({ srvr: APACHE, conf: `serverId=${id}\nmembership: \n${line}` })
@@ -36,8 +36,8 @@ it.each([
   ['localhost:1:2;127.0.0.2:2181', ['127.0.0.2:2181']],
   ['0.0.0.0:1:2;2181', []],
 ])('looks for the member %s at %j', async (line, addresses) => {
-  const { sightings } = await surveyOf((host) => (host === 'h1' ? listing(1, `server.2=${line}`) : undefined))
-  expect(sightings.map(({ address, expected, isGiven }) => [showAddress(address), isGiven, expected])).toEqual([
+  const { results } = await surveyOf((host) => (host === 'h1' ? listing(1, `server.2=${line}`) : undefined))
+  expect(results.map(({ address, expectedIds, isGiven }) => [showAddress(address), isGiven, expectedIds])).toEqual([
     ['h1:2181', true, []],
     ...addresses.map((address) => [address, false, [2]]),
   ])
@@ -55,7 +55,7 @@ it.each([
 
 it('estimates the load of an Apache ZooKeeper server only from a complete response', async () => {
   const mntr = 'zk_approximate_data_size\t9\nzk_znode_count\t5\nzk_num_alive_connections\t4\nzk_watch_count\t7\n'
-  const loadIn = async (text: string) => (await surveyOf(() => ({ srvr: APACHE, mntr: text }))).sightings[0]?.load
+  const loadIn = async (text: string) => (await surveyOf(() => ({ srvr: APACHE, mntr: text }))).results[0]?.load
   expect([await loadIn(mntr), await loadIn(mntr.replace('watch', 'other'))]).toEqual([
     { treeBytes: 9 + 5 * NODE_BYTES, watchBytes: costOf({ size: 7, pathLength: 0 }), connections: 3 },
     undefined,

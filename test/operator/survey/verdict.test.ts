@@ -148,11 +148,11 @@ it.each([
   ['follower', `serverId=2\nmembership: \n${linesOf(2, 3)}`, 2, [2, 3]],
   ['follower', 'serverId=2\n', undefined, undefined],
 ])('identifies an Apache %s without a session, from the response %j to conf', async (mode, conf, id, members) => {
-  const [sighting] = await survey([{ host: 'h2', port: 2181 }], {
+  const [result] = await survey([{ host: 'h2', port: 2181 }], {
     send: async (_, word) => right(word === 'conf' ? conf : `Zookeeper version: 3.9.6\nMode: ${mode}\n`),
     readMembership: async () => undefined,
   })
-  expect([sighting?.id, sighting?.configurations?.[0]?.members.map((each) => each.id)]).toEqual([id, members])
+  expect([result?.id, result?.configurations?.[0]?.members.map((each) => each.id)]).toEqual([id, members])
 })
 
 it('names the stops that would overload another server beside the permitted ones', async () => {

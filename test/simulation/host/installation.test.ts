@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { HOME, PORTS, zooCfgOf } from '../../../simulation/host/ensemble/installation.js'
 import { RECOMMENDED_TIMINGS } from '../../../src/configuration/generated.js'
-import { emptyEnsemble, issuedServerOf } from '../../../src/operator/folders/roster.js'
+import { emptyEnsemble, serverIssuedHere } from '../../../src/operator/folders/roster.js'
 import { initialSettings, serverValuesOf } from '../../../src/operator/folders/settings.js'
 import { secret } from '../../../src/service/secret.js'
 
@@ -17,7 +17,7 @@ it('installs the zoo.cfg of zab init, apart from TLS, administration and preallo
   const superDigest = secret(installed['DigestAuthenticationProvider.superDigest'] ?? '')
   const settings = initialSettings(superDigest, secret(installed['sessionSecrets'] ?? ''))
   const layout = { out: '/ensemble', isForSystemd: true }
-  const values = serverValuesOf(settings, issuedServerOf(spec, layout), emptyEnsemble(layout))
+  const values = serverValuesOf(settings, serverIssuedHere(spec, layout), emptyEnsemble(layout))
   const generated = [...new Map([...values, ['dataDir', HOME]])].map((pair) => pair.join('='))
   const lines = Object.entries({ serverId: 1, ...installed }).map((pair) => pair.join('='))
   expect(lines.filter((line) => !OMITTED.test(line))).toEqual(generated.filter((line) => !OMITTED.test(line)))

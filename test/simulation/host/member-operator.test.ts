@@ -160,7 +160,7 @@ const meansOf = async (...[host, { credentials, out }, observe]: Arguments) => {
     lastId: 0,
     sessionKeyIds,
     revocations: new Map(),
-    unproven: [],
+    unreadyObservers: [],
   }
   return {
     live,

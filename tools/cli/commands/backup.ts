@@ -13,7 +13,13 @@ import { BACKUP_DIRECTORY_VARIABLE } from '../../../src/admin/daily-backups.js'
 import { LOCAL_SERVER } from '../../../src/client/connect-string.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import type { Host } from '../../../src/host/host.js'
-import { backUp, directorySource, canReplace, type OnPart, type Source } from '../../../src/operator/backup/back-up.js'
+import {
+  backUp,
+  directorySource,
+  canReplace,
+  type OnTempFile,
+  type Source,
+} from '../../../src/operator/backup/back-up.js'
 import { backUpDaily, type DailyResult } from '../../../src/operator/backup/back-up-daily.js'
 import type { Backup } from '../../../src/operator/backup/backup-file.js'
 import type { BackupFailure } from '../../../src/operator/backup/failure.js'
@@ -88,7 +94,7 @@ const saveOne = async (argument: string, flags: Flags): Promise<number> => {
   if (isLeft(chosen)) return reportUsageError(chosen.left)
   const from = chosen.right
   const source = 'address' in from ? adminSource(from) : localSource(from, flags.allowIncomplete === true)
-  const work = (onPart: OnPart) => backUp(privateHost, source, out, onPart)
+  const work = (onTempFile: OnTempFile) => backUp(privateHost, source, out, onTempFile)
   return run(flags, out, work, (backup) => describeSaved(out, backup))
 }
 
@@ -121,7 +127,7 @@ const saveDaily = async (argument: string, count: number, flags: Flags): Promise
   await waitWhileUnready(askOwner, flags.wait ?? 0, () => process.stderr.write('Waiting until the server is ready\n'))
   const named = process.env[BACKUP_DIRECTORY_VARIABLE] ?? ''
   const task = { location, count, directory: named === '' ? undefined : resolve(named), askOwner, warn }
-  const work = (onPart: OnPart) => backUpDaily(nodeHost, { ...task, onPart })
+  const work = (onTempFile: OnTempFile) => backUpDaily(nodeHost, { ...task, onTempFile })
   return run(flags, 'the backup', work, describeDaily)
 }
 
@@ -139,13 +145,15 @@ interface Summary {
 const run = async <Result>(
   flags: Flags,
   name: string,
-  work: (onPart: OnPart) => Promise<Either<BackupFailure, Result>>,
+  work: (onTempFile: OnTempFile) => Promise<Either<BackupFailure, Result>>,
   describe: (result: Result) => Summary,
 ): Promise<number> => {
-  const parts: string[] = []
-  const task = await runTask(`${name} is not yet written and verified`, () => work((part) => parts.push(part)))
+  const tempFiles: string[] = []
+  const task = await runTask(`${name} is not yet written and verified`, () =>
+    work((tempFile) => tempFiles.push(tempFile)),
+  )
   if (isLeft(task)) {
-    for (const part of parts) rmSync(part, { force: true })
+    for (const tempFile of tempFiles) rmSync(tempFile, { force: true })
     return reportInterruption(flags, task.left)
   }
   const outcome = task.right

@@ -12,7 +12,7 @@ import type { StartConfiguration } from '../../../src/configuration/start-config
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { dataOwnerOf, isRoot } from '../image-user.js'
 import { readBackup } from '../../../src/operator/backup/backup-file.js'
-import { versionIn } from '../../../src/operator/restore/old-data.js'
+import { versionDirectoryOf } from '../../../src/operator/restore/old-data.js'
 import { restore, type Restored, type RestoreOptions } from '../../../src/operator/restore/restore.js'
 import type { AddCommand } from '../command.js'
 import { integerBetween, withExample } from '../command.js'
@@ -88,7 +88,7 @@ const warn = (text: string): Promise<void> => printText(`warning: ${text}\n`, pr
 
 /** Returns the restored directories that belong to root. A server running as another user cannot use them. */
 const ownedByRoot = ({ dataDir, dataLogDir }: StartConfiguration): readonly string[] =>
-  [...new Set([dataDir, dataLogDir])].filter((directory) => statSync(versionIn(directory)).uid === 0)
+  [...new Set([dataDir, dataLogDir])].filter((directory) => statSync(versionDirectoryOf(directory)).uid === 0)
 
 /** Returns the zoo.cfg files that the flags select, or a usage error. */
 const findZooCfgs = async ({ config, fromEnv }: Flags): Promise<Either<string, readonly string[]>> => {

@@ -37,9 +37,9 @@ export const select = (flags: SelectionFlags): Either<string, Selection> => {
   const skippedBy = (text: string): readonly string[] => matching(text).filter((name) => chosen.includes(name))
   const unselected = ALL.filter((name) => !chosen.includes(name))
   const notChecked = [
-    ...skip.flatMap((text) => leftOut(skippedBy(text), `--skip has "${text}"`)),
+    ...skip.flatMap((text) => notCheckedOf(skippedBy(text), `--skip has "${text}"`)),
     ...skip.flatMap(featuresIn).map((what) => ({ what, why: '--skip has its probe' })),
-    ...leftOut(unselected, '--scenario selects others'),
+    ...notCheckedOf(unselected, '--scenario selects others'),
   ]
   return right({ names, skipped: skip.flatMap(featuresIn), notChecked })
 }
@@ -62,7 +62,7 @@ const isValid = (text: string): boolean => matching(text).length + featuresIn(te
 /** Splits `a,b`. A name may contain a comma, so a text that matches as a whole is no list. */
 const splitList = (text: string): readonly string[] => (isValid(text) ? [text] : text.split(/(?<!^),\b/))
 
-const leftOut = (names: readonly string[], why: string): readonly NotChecked[] => {
+const notCheckedOf = (names: readonly string[], why: string): readonly NotChecked[] => {
   const scenarios = names.filter((name) => name !== CLIENTS)
   return [
     ...(scenarios.length > 0 ? [{ what: showScenarios(scenarios), why }] : []),

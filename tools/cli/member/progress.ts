@@ -57,7 +57,7 @@ const notesOf = (progress: Progress): readonly string[] => {
     case 'Step':
       return notesOnStep(progress.step, progress.isDue, progress.directory)
     case 'Inspected':
-      return progress.site.isResolved
+      return progress.inspection.isResolved
         ? []
         : [`warning: this machine cannot resolve ${progress.address.host}. Check its spelling and its DNS record`]
     case 'Issued':

@@ -69,7 +69,7 @@ const runLocked = async (options: EnsembleOptions): Promise<Either<string, numbe
 }
 
 /** Returns the names of the server folders that contain data. */
-const withData = (dataDir: string): readonly string[] =>
+const foldersWithData = (dataDir: string): readonly string[] =>
   (existsSync(dataDir) ? readdirSync(dataDir) : []).filter(
     (name) => /^server\.\d+$/.test(name) && existsSync(path.join(dataDir, name, 'version-2')),
   )
@@ -79,7 +79,7 @@ const withData = (dataDir: string): readonly string[] =>
  * command has replaced their zoo.cfg, whose ensemble id and secrets it may be unable to read.
  */
 const findUnknownData = async (dataDir: string): Promise<string | undefined> => {
-  for (const name of withData(dataDir)) {
+  for (const name of foldersWithData(dataDir)) {
     const directory = {
       fileSystem: readOnlyFiles(diskOf(nodeHost)),
       dataDirectory: path.join(dataDir, name, 'version-2'),
@@ -93,7 +93,7 @@ const findUnknownData = async (dataDir: string): Promise<string | undefined> => 
 
 /** Returns the settings of the first server in `dataDir` that has data and a valid zoo.cfg, if there is one. */
 const settingsOnDisk = (dataDir: string): Settings | undefined =>
-  withData(dataDir)
+  foldersWithData(dataDir)
     .map((name) => path.join(dataDir, name, 'zoo.cfg'))
     .filter((file) => existsSync(file))
     .map((file) => parse(orThrow(readTextSync(file)), file))
@@ -141,7 +141,7 @@ const writeFiles = (dataDir: string, specs: readonly ServerSpec[]) => {
   const onDisk = settingsOnDisk(dataDir)
   const plans = planEnsemble(specs, dataDir, {
     // The servers refuse data with another id.
-    ensembleId: withData(dataDir).length === 0 ? makeEnsembleId(randomBytes) : onDisk?.ensembleId,
+    ensembleId: foldersWithData(dataDir).length === 0 ? makeEnsembleId(randomBytes) : onDisk?.ensembleId,
     'DigestAuthenticationProvider.superDigest': superDigest.reveal(),
     // Sessions survive a restart, so their passwords must stay valid.
     sessionSecrets: (onDisk?.sessionSecrets ?? makeSessionSecret(randomBytes)).reveal(),

@@ -15,7 +15,7 @@ import { type Contents, folderIdsIn, textIn } from '../contents.js'
 import { folderOf, serverFileOf, SYSTEMD_PATHS } from '../layout.js'
 import { type OrRefusal, refuse } from '../refusal.js'
 import {
-  adoptedServerOf,
+  serverIssuedElsewhere,
   type ExistingEnsemble,
   groupsOf,
   type KnownServer,
@@ -85,25 +85,25 @@ export const withLinesOf = (
     if (isGone(id)) return hasFolder(id) ? 'dropped' : 'removed'
     return isListedByItselfAlone(id, contents) ? (known ?? 'candidate') : 'member'
   }
-  const witness = remaining.find(({ own }) => standingOf(own.id) === 'member')
+  const memberFolder = remaining.find(({ own }) => standingOf(own.id) === 'member')
   const isUnchanged = ({ member: { id } }: KnownServer): boolean =>
     hasFolder(id) && !isGone(id) && folders.every(({ own }) => own.id !== id)
-  if (witness === undefined || serversWith(ensemble, 'member').some(isUnchanged))
+  if (memberFolder === undefined || serversWith(ensemble, 'member').some(isUnchanged))
     return withServers(
       ensemble,
-      folders.flatMap((folder) => (serverIn(ensemble, folder.own.id) ? [] : filedServerOf(folder, ensemble))),
+      folders.flatMap((folder) => (serverIn(ensemble, folder.own.id) ? [] : candidateFrom(folder, ensemble))),
     )
-  const lines = [...[witness, ...remaining].flatMap(({ settings }) => settings.ensemble.members), ...gone]
+  const lines = [...[memberFolder, ...remaining].flatMap(({ settings }) => settings.ensemble.members), ...gone]
   const merged = lines
     .filter(({ id }, index) => lines.findIndex((line) => line.id === id) === index)
     .reduce((result, line) => withLine(result, line, standingOf(line.id), folders), ensemble)
-  const { ensembleId } = witness.settings
+  const { ensembleId } = memberFolder.settings
   return {
     ...merged,
-    groups: groupsOf(witness.settings.ensemble),
+    groups: groupsOf(memberFolder.settings.ensemble),
     ensembleId,
     version: ensembleId === ensemble.ensembleId ? ensemble.version : ZERO,
-    founders: valueIn(witness.text, 'db.autocreate') === 'false' ? [] : ensemble.founders,
+    founders: valueIn(memberFolder.text, 'db.autocreate') === 'false' ? [] : ensemble.founders,
   }
 }
 
@@ -111,7 +111,7 @@ export const withLinesOf = (
 const withLine = (ensemble: ExistingEnsemble, line: Member, standing: Standing, folders: readonly Folder[]) => {
   const folder = folders.find(({ own }) => own.id === line.id)
   const known = serverIn(ensemble, line.id)
-  const server = known ?? (folder ? filedServerOf(folder, ensemble) : adoptedServerOf(line, ensemble))
+  const server = known ?? (folder ? candidateFrom(folder, ensemble) : serverIssuedElsewhere(line, ensemble))
   const isProven = known?.isProven ?? standing !== 'candidate'
   return withServers(ensemble, [{ ...server, member: { ...server.member, role: line.role }, standing, isProven }])
 }
@@ -124,7 +124,7 @@ const isListedByItselfAlone = (id: ServerId, contents: Contents): boolean => {
   return hasOtherVoters === true && others.length > 0 && others.every((list) => memberOf(list, id) === undefined)
 }
 
-const filedServerOf = (folder: Folder, ensemble: ExistingEnsemble): KnownServer => {
+const candidateFrom = (folder: Folder, ensemble: ExistingEnsemble): KnownServer => {
   const { own, settings } = folder
   const place = configurationDirectoryOf(folder)
   const home = place === folderOf(path.dirname(place), own.id) ? path.dirname(place) : ensemble.out

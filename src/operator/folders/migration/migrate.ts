@@ -17,7 +17,7 @@ import { FILES, serverFileOf } from '../layout.js'
 import { type Folder, readFolders, usesSystemdPaths, withLinesOf } from './members.js'
 import { checksumOfValues, editedSettings, oldStampIn } from './settings.js'
 import { type OrRefusal, refuse } from '../refusal.js'
-import { emptyEnsemble, type ExistingEnsemble, filedServersIn, highestOf, serverIn } from '../roster.js'
+import { emptyEnsemble, type ExistingEnsemble, serversWithFolder, highestOf, serverIn } from '../roster.js'
 import { isRosterKey, valuesIn } from '../settings.js'
 import type { Recorded, Source } from '../source.js'
 import { checksumOf, stampIn } from '../stamp.js'
@@ -49,7 +49,8 @@ export const migrate = (contents: Contents, stored: OldRecorded | undefined): Or
   if (isLeft(ensemble)) return ensemble
   const settings = editedSettings(ensemble.right, folders.right, contents)
   if (isLeft(settings)) return settings
-  const isOldest = stored === undefined && !contents.files.has(FILES.adminClient) && folders.right.every(hasFirstHeader)
+  const isOldest =
+    stored === undefined && !contents.files.has(FILES.adminClient) && folders.right.every(hasOldestHeader)
   const derived = [FILES.trusted, ...ids.flatMap((id) => [serverFileOf(id, 'zooCfg'), serverFileOf(id, 'authority')])]
   return right({
     ensemble: ensemble.right,
@@ -64,7 +65,7 @@ export const migrate = (contents: Contents, stored: OldRecorded | undefined): Or
 }
 
 /** The builds before release 0.1.0 wrote no client files and a shorter header, and disabled reconfiguration. */
-const hasFirstHeader = ({ text }: Folder): boolean =>
+const hasOldestHeader = ({ text }: Folder): boolean =>
   isGeneratedZooCfg(text) && !text.replaceAll('\r', '').includes(GENERATED_HEADER)
 
 const editedEnsemble = (
@@ -84,9 +85,9 @@ const editedEnsemble = (
       `${path.join(out, FILES.roster)} is missing, or older than the folders. Restore all of "source" from your latest copy`,
     )
   const before = stored?.ensemble ?? emptyEnsemble({ out, isForSystemd: folders.some(usesSystemdPaths) })
-  const mayFound = ({ text }: Folder): boolean =>
+  const isFounder = ({ text }: Folder): boolean =>
     stored?.hasStarted !== true && valueIn(text, 'db.autocreate') !== 'false'
-  const founders = folders.filter(mayFound).map(({ own }) => own.id)
+  const founders = folders.filter(isFounder).map(({ own }) => own.id)
   const edited = folders.filter(
     ({ own, text }) =>
       serverIn(before, own.id) === undefined ||
@@ -124,7 +125,7 @@ const lastIdIn = (contents: Contents): OrRefusal<ServerId> => {
  */
 const editedTrust = (ensemble: ExistingEnsemble, seen: readonly string[], contents: Contents): readonly string[] => {
   const stored = trustIn(contents, FILES.trustStore)
-  const edits = filedServersIn(ensemble).map(({ member: { id } }) => {
+  const edits = serversWithFolder(ensemble).map(({ member: { id } }) => {
     const [store, zooCfg = ''] = [
       trustIn(contents, serverFileOf(id, 'authority')),
       textIn(contents, serverFileOf(id, 'zooCfg')),

@@ -6,10 +6,10 @@ import { type Contents, textIn } from '../contents.js'
 import { FILES, serverFileOf } from '../layout.js'
 import type { Folder } from './members.js'
 import { type OrRefusal, refuse } from '../refusal.js'
-import { type ExistingEnsemble, filedServersIn, type KnownServer, type Roster, serversWith } from '../roster.js'
+import { type ExistingEnsemble, serversWithFolder, type KnownServer, type Roster, serversWith } from '../roster.js'
 import {
   differingKeys,
-  inheritedValuesOf,
+  defaultValuesOf,
   initialSettings,
   isRosterKey,
   linesFor,
@@ -50,22 +50,22 @@ export const editedSettings = (
 ): OrRefusal<Values> => {
   const file = path.join(contents.out, FILES.settings)
   const text = textIn(contents, FILES.settings)
-  const filed = filedServersIn(ensemble).flatMap((server) =>
+  const withFolder = serversWithFolder(ensemble).flatMap((server) =>
     folders.flatMap((folder) =>
       folder.own.id === server.member.id ? { server, folder, values: settingsIn(folder.text) } : [],
     ),
   )
   if (text === undefined) {
-    const first = filed.find(({ server }) => server.standing === 'member') ?? filed[0]
+    const first = withFolder.find(({ server }) => server.standing === 'member') ?? withFolder[0]
     const { sessionSecrets, superDigest } = first?.folder.settings ?? {}
     return superDigest === undefined
       ? refuse('unusable', `${file} is missing. Restore it from your copy`)
-      : right(withWishes(initialSettings(superDigest, sessionSecrets), filed, ensemble))
+      : right(withTargets(initialSettings(superDigest, sessionSecrets), withFolder, ensemble))
   }
   const read = readSettings(text, file)
   if (isLeft(read)) return read
-  const derived = (server: Wish['server']): Values => serverValuesOf(read.right, server, ensemble)
-  const edited = filed.filter(
+  const derived = (server: Target['server']): Values => serverValuesOf(read.right, server, ensemble)
+  const edited = withFolder.filter(
     ({ folder, server, values }) =>
       oldStampIn(folder.text).settings !== checksumOfValues(values) &&
       differingKeys(values, derived(server)).length > 0,
@@ -74,13 +74,13 @@ export const editedSettings = (
     ({ folder, server }) => ![undefined, checksumOfValues(derived(server))].includes(oldStampIn(folder.text).settings),
   )
   if (clash !== undefined) return refuseClash(contents, clash, derived(clash.server))
-  const members = serversWith(ensemble, 'member').filter((server) => edited.every((wish) => wish.server !== server))
+  const members = serversWith(ensemble, 'member').filter((server) => edited.every((target) => target.server !== server))
   const unedited = members.map((server) => ({ server, values: derived(server) }))
-  return right(edited.length === 0 ? read.right : withWishes(read.right, [...edited, ...unedited], ensemble))
+  return right(edited.length === 0 ? read.right : withTargets(read.right, [...edited, ...unedited], ensemble))
 }
 
 /** With edits on both sides, a difference does not show which value is the new one. */
-const refuseClash = ({ out }: Contents, { server, values }: Wish, derived: Values): OrRefusal<never> =>
+const refuseClash = ({ out }: Contents, { server, values }: Target, derived: Values): OrRefusal<never> =>
   refuse(
     'unusable',
     `${path.join(out, serverFileOf(server.member.id, 'zooCfg'))} and ${path.join(out, FILES.settings)} have both changed, and ` +
@@ -89,7 +89,7 @@ const refuseClash = ({ out }: Contents, { server, values }: Wish, derived: Value
   )
 
 /** A server, and the values that its zoo.cfg must have. */
-interface Wish {
+interface Target {
   readonly server: KnownServer
   readonly values: Values
 }
@@ -98,22 +98,27 @@ interface Wish {
  * Returns settings for which `serverValuesOf` fulfils each wish. A value that all wishing members share becomes the
  * common one, so that a new server gets it too, unless it is one of a server's own paths and ports.
  */
-const withWishes = (settings: Values, wishes: readonly Wish[], roster: Roster): Values => {
-  const [first, ...others] = wishes.filter(({ server }) => server.standing === 'member')
+const withTargets = (settings: Values, targets: readonly Target[], roster: Roster): Values => {
+  const [first, ...others] = targets.filter(({ server }) => server.standing === 'member')
   const shared = first === undefined ? [] : sharedChangesOf(settings, first, others, roster)
-  const isReplaced = (key: string): boolean => wishes.some(({ server }) => key.startsWith(prefixOf(server)))
+  const isReplaced = (key: string): boolean => targets.some(({ server }) => key.startsWith(prefixOf(server)))
   const common = valuesOf([...new Map<string, Entry[1]>([...settings, ...shared])].filter(([key]) => !isReplaced(key)))
-  return valuesOf([...common, ...wishes.flatMap((wish) => ownLinesOf(common, wish, roster))])
+  return valuesOf([...common, ...targets.flatMap((target) => ownLinesOf(common, target, roster))])
 }
 
-const sharedChangesOf = (settings: Values, first: Wish, others: readonly Wish[], roster: Roster): readonly Entry[] => {
+const sharedChangesOf = (
+  settings: Values,
+  first: Target,
+  others: readonly Target[],
+  roster: Roster,
+): readonly Entry[] => {
   const own = ownValuesOf(first.server, roster)
-  return differingKeys(first.values, inheritedValuesOf(settings, first.server, roster))
+  return differingKeys(first.values, defaultValuesOf(settings, first.server, roster))
     .filter((key) => !own.has(key) && others.every(({ values }) => values.get(key) === first.values.get(key)))
     .map((key) => [key, first.values.get(key)])
 }
 
-const ownLinesOf = (common: Values, { server, values }: Wish, roster: Roster): readonly Entry[] => {
-  const keys = differingKeys(values, inheritedValuesOf(common, server, roster))
+const ownLinesOf = (common: Values, { server, values }: Target, roster: Roster): readonly Entry[] => {
+  const keys = differingKeys(values, defaultValuesOf(common, server, roster))
   return [...linesFor(common, server, new Map(keys.map((key) => [key, values.get(key)])))]
 }

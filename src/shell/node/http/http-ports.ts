@@ -59,7 +59,7 @@ const statusAddressOf = (settings: AdminServerSettings, { port }: HttpPort): Htt
 
 /** Opens the admin server with its commands, status page and snapshot download. Returns undefined on failure. */
 const openAdmin = (context: HttpPortsContext, settings: AdminServerSettings): Promise<HttpPort | undefined> => {
-  const { administered, config, configuration, count, server, turn } = context
+  const { adminTarget, config, configuration, count, server, turn } = context
   const recent = trackRates(count)
   const { address, commandUrl, idleTimeoutMs } = settings
   const snapshot = makeSnapshotCommand({
@@ -70,7 +70,7 @@ const openAdmin = (context: HttpPortsContext, settings: AdminServerSettings): Pr
     onRateLimited: () => void (context.statistics.throttledSnapshots += 1),
   })
   const handle = makeAdminHandler({
-    server: administered,
+    server: adminTarget,
     commandUrl,
     rates: recent.rates,
     whitelist: configuration.fourLetterWords,
@@ -124,7 +124,7 @@ const openMetrics = (context: HttpPortsContext, address: Address): Promise<HttpP
       ? {
           status: 200,
           type: 'text/plain; version=0.0.4; charset=utf-8',
-          body: scrape(context.administered.view()),
+          body: scrape(context.adminTarget.view()),
         }
       : text(404, 'metrics are at /metrics\n')
   return open(

@@ -22,9 +22,9 @@ it('prints a line every ten seconds, even while no survey ends', () => {
 it('names a host that does not resolve once, and the command that cancels its addition', async () => {
   const { ensemble: directory, member: newcomer } = value(await (await created()).issue('mistyped'))
   const { lines, observe, showInterruption } = show()
-  const site = { neighbours: [], isResolved: false, isOccupied: false }
+  const inspection = { neighbours: [], isResolved: false, isOccupied: false }
   for (let survey = 0; survey < 2; survey += 1) {
-    observe({ kind: 'Inspected', address: { host: 'mistyped', port: 2281 }, site })
+    observe({ kind: 'Inspected', address: { host: 'mistyped', port: 2281 }, inspection })
     observe({ kind: 'Step', step: { kind: 'Await', newcomer, problem: undefined }, isDue: true, directory })
   }
   const cancelling = expect.stringContaining(['member', 'remove', newcomer.id].join(' '))
