@@ -1,4 +1,4 @@
-/** Resolves the addresses on which a server listens for its peers, and reports if they cannot reach those. */
+/** Resolves the addresses on which a server listens for its peers, and warns if its peers cannot reach them. */
 import { hasRemotePeer, isRemoteIp, listenHostsOf, peersToLocate } from '../configuration/listen-hosts.js'
 import { mayLeaveLoopback, OPEN_PORTS_REMEDY, openPortsRefusal } from '../configuration/open-peer-ports.js'
 import { memberOf } from '../configuration/server-lines.js'
@@ -32,8 +32,8 @@ export const lookUpListenIps = async (
 }
 
 /**
- * Returns why a start on this machine would be refused for its open peer ports, without binding them. An own host that
- * does not resolve counts as remote. Never rejects.
+ * Returns why a start on this machine would be refused, because unauthenticated hosts could reach its peer ports. It
+ * binds nothing. An own host that does not resolve counts as remote. Never rejects.
  */
 export const predictOpenPorts = async (resolver: Resolver, settings: ResolvedSettings): Promise<string | undefined> => {
   if (peerListenAddresses(settings).length === 0 || mayLeaveLoopback(settings)) return undefined

@@ -76,9 +76,9 @@ interface Endpoint {
 }
 
 /**
- * While the server loads, it holds new connections open, with two exceptions. In an ensemble, it closes session
- * requests, so that the client tries another server. It also closes a learner's connection, because that learner has
- * elected this server before its restart, and must elect again.
+ * Returns the ports, and how each treats connections while the server loads. It holds them open, with two exceptions.
+ * In an ensemble, it closes session requests, so that the client tries another server. It also closes a learner's
+ * connection, because that learner has elected this server before its restart, and must elect again.
  */
 const endpointsOf = (configuration: StartConfiguration): readonly Endpoint[] => {
   const { clientAddress, secureClientAddress, standalone } = configuration

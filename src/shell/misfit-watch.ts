@@ -1,4 +1,4 @@
-/** Warns about data that does not fit this server, and bounds how often the server looks for it. */
+/** Warns about *misfits*: replicated data that exceeds this server's limits. It caches the costly search. */
 import type { Misfit } from '../admin/misfits.js'
 import type { Log } from '../host/runtime/log.js'
 

@@ -20,6 +20,9 @@ export const describeWait = ({ deferred, leaderRefusal, peer }: WaitingServer): 
   return absent.length === 0 ? wait : `${wait}. ${remedyForAbsent(absent)}`
 }
 
+/** The interval between two warnings, in units of `limits.timeoutMs`. */
+const REPEAT_TIMEOUTS = 6
+
 export interface WaitReporter {
   /** Called at startup and whenever the service state changes. */
   readonly changed: (service: ServiceState) => void
@@ -40,7 +43,7 @@ export const makeWaitReporter = (
   let timer: NodeJS.Timeout | undefined
   /** Logs the current reason, if there is one, and schedules the next report. */
   const report = (isFirst: boolean): void => {
-    timer = setTimeout(report, 6 * timeoutMs, false).unref()
+    timer = setTimeout(report, REPEAT_TIMEOUTS * timeoutMs, false).unref()
     const text = describe()
     if (text === undefined) return
     if (isFirst) log.info(text, 'quorum.awaited')

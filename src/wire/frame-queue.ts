@@ -6,7 +6,7 @@ import { intAt } from './jute.js'
 
 const PREFIX_BYTES = 4
 
-/** The memory of a run's objects. */
+/** The memory that a `Run` takes besides its bytes. */
 const RUN_OVERHEAD_BYTES = 256
 
 /** Consecutive frames with their length prefixes. Invariant: `start` < `end`. */
@@ -19,7 +19,7 @@ interface Run {
 const frameAt = ({ bytes }: Run, at: number): Uint8Array =>
   new Uint8Array(bytes.buffer, at + PREFIX_BYTES, intAt(bytes, at))
 
-/** A small frame must not keep the buffer of a large predecessor in memory. */
+/** Returns whether to copy the rest of a run, so that a small frame does not keep a large buffer alive. */
 const isWasteful = ({ bytes, start, end }: Run): boolean => bytes.length > 4 * (end - start) + SLACK_BYTES
 
 /** The unused memory that is not worth a copy. */

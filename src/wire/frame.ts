@@ -64,7 +64,7 @@ export class StreamBuffer {
 
 const PREFIX = 4
 
-/** A shorter chunk is copied at once, because its objects would take a large share of memory that `pending` omits. */
+/** A shorter chunk is copied instead of held, because `pending` does not count the overhead of each held array. */
 const MIN_HELD_BYTES = 8192
 
 /** Splits a stream into frames with a 32-bit length prefix, as used on the client and election ports. */

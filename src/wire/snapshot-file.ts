@@ -68,6 +68,7 @@ export class SnapshotSealer {
   readonly header: Uint8Array
   private checksum: number
 
+  /** @param isMarked whether to write `MARKED_HEADER`, which says that the directory has a superblock */
   constructor(isMarked: boolean) {
     this.header = isMarked ? MARKED_HEADER.slice() : header.encode({})
     this.checksum = adler32(this.header)
@@ -160,7 +161,7 @@ export interface DecodedSnapshotFile<D> {
 
 /** Decodes a snapshot file chunk by chunk. The decoder cannot be used after an error. */
 export class SnapshotFileDecoder<D> {
-  /** True once the whole file has been decoded. `finish` may still find that its nodes form no tree. */
+  /** True once the whole file has decoded. A later error then means damage, and not a newer release's format. */
   isLayoutKnown = false
   private readonly snapshot: SnapshotDecoder<D>
   private readonly stream = new RecordStream({
@@ -189,7 +190,8 @@ export class SnapshotFileDecoder<D> {
   }
 
   /**
-   * Verifies the trailers and returns the decoded file. Call it after the last chunk, with the zxid from the file name.
+   * Verifies the trailers, which `feed` has left in the buffer, and lets the fold build the database. Fails if the
+   * nodes form no tree. Call it after the last chunk, with the zxid from the file name.
    */
   finish(zxid: Zxid): Either<WireError, DecodedSnapshotFile<D>> {
     const rest = this.stream.buffer.append(NO_BYTES)

@@ -63,6 +63,7 @@ export const writeImageFiles = async (
 const myIdFileOf = (variables: Variables, zooCfg: string | undefined): string =>
   path.join(settingsInEffect(variables, zooCfg).get('dataDir') ?? imageDirectoriesOf(variables).data, 'myid')
 
+/** Lists a directory's `version-2`, if it has one. `identity` is the same for all paths that lead to them. */
 const dataIn = (directory: string): Data | undefined => {
   const data = path.join(directory, VERSION_DIRECTORY)
   try {

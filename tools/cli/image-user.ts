@@ -1,5 +1,5 @@
 /**
- * Takes the volumes of a container over, and drops root. Docker creates the source of a new bind mount for root.
+ * Gives a container's volumes to the server's user, and drops root. Docker makes root the owner of a new bind mount.
  *
  * The server's user controls the contents of the volumes and zoo.cfg, so neither may direct root to another file. The
  * paths therefore come only from the variables, and each file is reached through the descriptor of its parent.
@@ -45,7 +45,7 @@ export const dropRoot = (
   const { configuration, data, logs } = imageDirectoriesOf(variables)
   const takeover = new Takeover(user, warn)
   for (const directory of new Set([data, logs])) takeover.takeTree(directory)
-  // A mounted configuration keeps its owner, who edits it on the host.
+  // The server needs this directory only to generate a zoo.cfg. A mounted one keeps its owner, who edits it.
   if (named === undefined && !fs.existsSync(path.join(configuration, 'zoo.cfg'))) takeover.takeDirectory(configuration)
   takeover.takeLogPipe()
   try {
@@ -91,7 +91,7 @@ class Takeover {
     this.take(file)
   }
 
-  /** Skips symbolic links and devices. A socket is the lock of an earlier server. */
+  /** Changes the owner of a directory, file or socket, which is an earlier server's lock. Skips links and devices. */
   private take({ location, status }: OpenFile): void {
     if (status.uid === this.user.uid || !(status.isDirectory() || status.isFile() || status.isSocket())) return
     if (status.isFile() && status.nlink > 1) throw new Error('it has another hard link, possibly outside the volume')

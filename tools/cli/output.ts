@@ -49,7 +49,7 @@ export interface JsonFlag {
 export const printResult = ({ json }: JsonFlag, value: object, text: string): Promise<void> =>
   json === true ? printText(`${JSON.stringify(value)}\n`) : printReport(`${text}\n`)
 
-/** Only an error that quotes a huge value is longer. */
+/** Longer errors are shortened. Only one that quotes a huge value reaches this length. */
 const MAX_ERROR_LENGTH = 10_000
 
 /** Prints an error and returns `exitCode`. */

@@ -30,7 +30,10 @@ const refuseImage = (errors: readonly ConfigurationError[]): number => {
   return errors.every(({ kind }) => kind === 'Unreadable') ? exitCode.unavailable : exitCode.misconfigured
 }
 
-/** Runs the server, but no script beside zoo.cfg, because another user may have put it there. Resolves to the exit code. */
+/**
+ * Runs the server outside a container. It ignores scripts such as java.env, which another user may have written.
+ * Resolves to the exit code.
+ */
 export const serveOnHost = (file: string): Promise<number> => {
   for (const script of environmentScriptsIn(dirname(file)))
     report('warning', [`${script}: ignored, including any security settings; copy its system properties to ${file}`])

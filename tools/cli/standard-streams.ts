@@ -9,7 +9,8 @@ import { escapeAllWrites } from './terminal.js'
 /** Escapes all text that this process prints from now on, and handles its write errors. */
 export const guardStandardStreams = (): void => {
   for (const stream of [process.stdout, process.stderr]) escapeAllWrites(stream)
-  // Node would print an uncaught error past the stream. A server and a simulated host handle such errors themselves.
+  // Node would print an uncaught error directly, without escaping. A server and a simulated host handle such errors
+  // themselves.
   process.on('uncaughtExceptionMonitor', (error) => {
     if (process.listenerCount('uncaughtException') === 0) process.exit(reportError(inspect(error), EXIT.violated))
   })

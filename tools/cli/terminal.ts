@@ -1,6 +1,6 @@
 /**
  * The one place through which text leaves a command. The standard streams escape all that is written to them, whether
- * by a command, by Commander or by Node. Only this file can write a control sequence, and no text can stand for one.
+ * by a command, by Commander or by Node. Only this file can write a control sequence, so no text can inject one.
  *
  * Escaping leaves JSON valid and equal, because control characters occur only in its strings.
  */

@@ -1,4 +1,4 @@
-/** Saves a server's backup of the day, and deletes the surplus. The timer calls it each hour. retention.ts has the rules. */
+/** Saves a server's daily backup, and deletes old ones. A timer runs it each hour. retention.ts has the rules. */
 import * as path from 'node:path'
 import { type Either, isRight, left, right } from 'fp-ts/lib/Either.js'
 import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, nameOf, seriesIdOf } from '../../admin/daily-backups.js'
@@ -28,11 +28,11 @@ export interface DailyResult {
   /** Its content, unless an earlier run has saved it. */
   readonly saved: Backup | undefined
   readonly deleted: readonly string[]
-  /** The backups of earlier histories, which stay until the operator deletes them. */
+  /** The backups from before a restore or another change of the history, which stay until the operator deletes them. */
   readonly earlier: readonly string[]
 }
 
-/** The temporary files are named after this one. */
+/** The prefix of the names of temporary files. */
 const UNFINISHED = 'unfinished'
 
 /** Never rejects. It changes no backup unless the server is ready, both before and after the copy. */
@@ -71,7 +71,7 @@ const expectReady = async (task: DailyTask): Promise<void> => {
   if (failure !== undefined) throw new BackupError(failure)
 }
 
-/** Needs the lock of the directory. It also completes the deletions of a killed run. */
+/** Saves today's backup unless it exists, and deletes those beyond `task.count`. The caller holds the lock. */
 const saveAndPrune = async (host: BackupHost, task: DailyTask, directory: string): Promise<DailyResult> => {
   const { files } = host
   const locate = (backup: DailyBackup): string => path.join(directory, nameOf(backup))
@@ -82,7 +82,7 @@ const saveAndPrune = async (host: BackupHost, task: DailyTask, directory: string
   if (today !== undefined && !isDone)
     task.warn(`${locate(today)} is damaged or has another id, so it does not count for this day`)
   const { entry, saved } = isDone ? { entry: today, saved: undefined } : await saveNew(host, task, directory, before)
-  // The newest name must be durable before an old one goes, even if a killed run has given it.
+  // The newest backup's rename must be durable before any deletion, even if a killed run did that rename.
   await files.syncDirectory(directory)
   const backups = dailyBackupsIn(await files.list(directory))
   const deleted = surplusOf(backups, task.count).map(locate)
@@ -90,10 +90,14 @@ const saveAndPrune = async (host: BackupHost, task: DailyTask, directory: string
   return { file: locate(entry), saved, deleted, earlier: backups.filter(({ isEarlier }) => isEarlier).map(locate) }
 }
 
+/** Attributes a rejection to the source, because `backUpDaily` blames any other error on the target. */
 const readSource = <A>(reading: Promise<A>): Promise<A> =>
   reading.catch((thrown: unknown) => Promise.reject(new BackupError(failureOf('source', thrown))))
 
-/** Returns whether the file is what its name says, and has this server's history. It holds one tree at a time. */
+/**
+ * Returns whether the file is a valid backup with the zxid and the id in its name, and whether the server's data has
+ * that id too. It loads the two trees one after the other, to save memory.
+ */
 const isOwnBackup = async (
   host: BackupHost,
   task: DailyTask,
@@ -118,7 +122,7 @@ const sharedWith = (directory: string, otherId: string): BackupError =>
       'this directory. Give each its own. If the other one is gone, move its backups elsewhere',
   })
 
-/** Saves and verifies a backup. If it begins another history, first marks the existing ones as earlier. */
+/** Saves and verifies a backup. If it begins a new series, first renames the existing ones to `earlier-*`. */
 const saveNew = (
   host: BackupHost,
   task: DailyTask,
@@ -134,7 +138,7 @@ const saveNew = (
     const successor = successorOf(id, backups)
     if (successor !== undefined) throw sharedWith(directory, successor)
     const entry = { ...start, zxid: saved.zxid, id }
-    // The newest goes last, so that the next run continues after a crash.
+    // `endedBy` decides by the newest backup, which is renamed last. So after a crash, the next run renames the rest.
     for (const ended of endedBy(entry, backups)) {
       await files.rename(locate(ended), locate({ ...ended, isEarlier: true }))
       await files.syncDirectory(directory)

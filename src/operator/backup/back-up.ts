@@ -55,7 +55,7 @@ export const backUp = async (
     else if (await canReplace(host, file)) await files.rename(tempFile, file)
     else throw new BackupError(taken(file))
     await files.syncDirectory(path.dirname(file))
-    // No other backup can get this name any more. A leftover that cannot be deleted does not spoil this backup.
+    // The name is now taken, so other temporary files for it are useless. Failing to delete one does no harm.
     await removeTempFiles(files, file).catch(() => undefined)
     return backup
   }
@@ -63,7 +63,7 @@ export const backUp = async (
     return right(await withVerifiedTempFile(host, source, file, publish, onTempFile))
   } catch (thrown) {
     const failure = failureOf('target', thrown)
-    // The backup that has won has also deleted the temporary file of this one.
+    // A concurrent backup that finishes first takes the name (EEXIST), and deletes our temporary file (ENOENT).
     const hasLost = ['EEXIST', 'ENOENT'].includes(failure.code) && !(await canReplace(host, file).catch(() => true))
     return left(hasLost ? taken(file) : failure)
   }
@@ -92,7 +92,7 @@ export const withVerifiedTempFile = async <A>(
     const directory = { host, fileSystem: host.files, dataDirectory: path.dirname(file) }
     await writeSnapshotBytes(directory, tempFile, chunksOf(source))
     const backup = await verifyBackup(host, tempFile, (reason) => `${reason}. Repeat the backup`)
-    // The check reads the kernel's copy of what was just written, so the target's disk cannot have changed it.
+    // The check reads from the page cache, so a failure comes from the source, and not from the target's disk.
     if (isLeft(backup))
       throw new BackupError({
         side: 'source',

@@ -68,7 +68,10 @@ const readStart = (host: ReadingHost, file: string): Promise<string> =>
     return bytes.toString('latin1', 0, await read(bytes, bytes.length, 0))
   })
 
-/** Calls a file damaged only if it is a plain snapshot, because the operator may then discard the newest backup. */
+/**
+ * Explains why a file does not decode. Only a file that starts like a snapshot is called incomplete, because the
+ * operator may then discard it, and an archive may be intact.
+ */
 const explainUnreadable = (file: string, start: string, reason: string): string => {
   if (!MAGIC.startsWith(start))
     return (

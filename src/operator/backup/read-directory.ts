@@ -40,6 +40,7 @@ export interface DirectorySource {
 /** The ensemble id in the superblock while a restore replaces the files. */
 export const UNFINISHED_RESTORE = 'an unfinished restore'
 
+/** Recovery's options for a backup, which has no zoo.cfg, and treats the whole log as committed (`decidesAlone`). */
 const OPTIONS = { listed: undefined, isBackup: true, autocreate: true, decidesAlone: true }
 
 /**
@@ -53,7 +54,10 @@ export const readDirectory = (
 ): Promise<Database> =>
   withFrozenFiles(disk, [source.location], (frozen) => readState(host, source, readOnlyFiles(frozen)))
 
-/** Returns the session secret that a standalone server has drawn, or undefined for a member of an ensemble. */
+/**
+ * Returns a standalone server's random session secret, or undefined for a member of an ensemble. A standalone server
+ * has no history id, so `seriesIdOf` tells its backups from another server's by this secret.
+ */
 export const readStandaloneSecret = async (
   host: SnapshotHost,
   { dataDirectory }: ServerDirectories,
@@ -104,7 +108,7 @@ const readState = async (host: SnapshotHost, source: DirectorySource, fileSystem
   return members ? withConfigurationText(database, renderConfigurationText(members), members.version) : database
 }
 
-/** Reads the whole history. Without a valid snapshot, it uses the logs alone if their digest confirms the result. */
+/** Runs the read-only part of recovery. Without a snapshot, the logs suffice if their digest confirms them. */
 export const salvageFacts = async (
   directories: Directories & { readonly fileSystem: ReadOnlyFiles },
   superblock: FoundSuperblock,
@@ -117,7 +121,7 @@ export const salvageFacts = async (
   return isConfirmed ? { ...facts, history } : facts
 }
 
-/** Returns the newest members that the files record, or else the `listed` ones. */
+/** Returns the newest members that the files record, or else the `listed` ones from zoo.cfg. */
 export const membersIn = (facts: Facts, listed?: Configuration): Configuration | undefined => {
   const { history, isContinued, superblock } = facts
   const [recorded, inTree] = [superblock.content.configuration, configurationIn(treeAt(history, history.last))]

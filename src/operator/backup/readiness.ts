@@ -22,7 +22,7 @@ export const requireReady = (dataDir: string, owner: LockOwner): BackupFailure |
     ? undefined
     : notReady(`${dataDir}: ${describe(owner)}, so no backup was saved or deleted. Check the server with zab status`)
 
-/** Decides about a single backup. It may save the files of a stopped server, and a copy of them. */
+/** Decides whether a single backup may read these files. Unlike a daily one, it also accepts a stopped server. */
 export const checkOwner = (
   dataDir: string,
   owner: LockOwner,

@@ -1,10 +1,11 @@
 /**
- * Decides when to save a daily backup, and which ones to give up. The rules keep good backups from being pushed out:
+ * Decides when to save a daily backup, and which ones to delete. A *series* is the backups of one history. These rules
+ * keep bad backups from replacing good ones:
  *
  * - Each day, in UTC, has one backup, so repeated runs change nothing.
  * - A backup is deleted only in exchange for a newer one, and never for its age, so a clock that jumps costs one
  *   backup. A clock that alternates between two days costs two.
- * - Only backups of the same history count against each other, so an empty or restored ensemble deletes nothing.
+ * - Only the current series counts toward the limit, so an empty or restored ensemble deletes nothing.
  * - A history whose series has ended never begins another, so two ensembles in one directory cannot fill it in turns.
  */
 import type { DailyBackup } from '../../admin/daily-backups.js'
@@ -14,6 +15,7 @@ const DAY_MS = 86_400_000
 
 const dayOf = (timeMs: number): number => Math.floor(timeMs / DAY_MS)
 
+/** Returns the current series. */
 const currentOf = (backups: readonly DailyBackup[]): readonly DailyBackup[] =>
   backups.filter(({ isEarlier }) => !isEarlier)
 
@@ -23,7 +25,7 @@ export const todaysBackup = (backups: readonly DailyBackup[], nowMs: number): Da
   return newest !== undefined && dayOf(newest.atMs) === dayOf(nowMs) ? newest : undefined
 }
 
-/** Returns the backups that `next` makes earlier ones: all, if its id differs or its zxid has fallen, and otherwise none. */
+/** Returns the current series if `next` ends it, by having another id or a lower zxid. Otherwise returns no backup. */
 export const endedBy = (next: DailyBackup, backups: readonly DailyBackup[]): readonly DailyBackup[] => {
   const current = currentOf(backups)
   const newest = current.at(-1)
@@ -40,7 +42,7 @@ export const successorOf = (id: string | undefined, backups: readonly DailyBacku
   return hasEnded && present !== id ? present : undefined
 }
 
-/** Returns the backups to delete so that `count` remain. Those go first whose day also has a later backup. */
+/** Returns the backups to delete so that `count` remain: first those whose day has a later one, and then the oldest. */
 export const surplusOf = (backups: readonly DailyBackup[], count: number): readonly DailyBackup[] => {
   const current = currentOf(backups)
   const lastOfDay = new Map(current.map((backup) => [dayOf(backup.atMs), backup]))

@@ -13,7 +13,7 @@ export interface CertificateRequest {
   readonly host?: string | undefined
   /** The lifetime from now on. It ends no later than that of the authority. */
   readonly days: number
-  /** That of the client's last revocation, if it has had one. */
+  /** The generation that the client's last revocation has begun, if any. See src/configuration/revocations.ts. */
   readonly generation?: number | undefined
 }
 
@@ -48,7 +48,7 @@ const STAGGER_DAYS = 14
 /** Returns the lifetime of the certificate with this position in the order of expiry, which starts at 0. */
 export const daysOf = (rank: number): number => ISSUED_DAYS + rank * STAGGER_DAYS
 
-/** Returns the first `count` ranks whose expiry is at least a week away from that of each given certificate. */
+/** Returns the first `count` ranks for `daysOf` that expire at least a week apart from each kept certificate. */
 export const freeRanks = (count: number, kept: readonly CertificateFacts[], nowMs: number): readonly number[] => {
   const taken = kept.map(({ expiresAtMs }) => Math.round(((expiresAtMs - nowMs) / DAY_MS - ISSUED_DAYS) / STAGGER_DAYS))
   return [...Array(count + kept.length).keys()].filter((rank) => !taken.includes(rank)).slice(0, count)

@@ -35,7 +35,7 @@ export const clientFilesFor = (source: Source, contents: Contents): ReadonlyMap<
   return new Map([...fresh, ...existing])
 }
 
-/** Paths are absolute, because Java resolves others by its working directory. */
+/** Returns a client's settings. Paths are absolute, because Java resolves others by its working directory. */
 const entriesOf = (name: string, out: string): readonly Entry[] => [
   [CLIENT_KEYS.secure, true],
   ['zookeeper.clientCnxnSocket', 'org.apache.zookeeper.ClientCnxnSocketNetty'],

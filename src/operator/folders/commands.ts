@@ -1,4 +1,4 @@
-/** The commands that change an existing directory. Each one only decides about the source, and `writePlan` does the rest. */
+/** The commands that change an existing init directory. Each computes the new source for `writePlan`. */
 import path from 'node:path'
 import { isLeft, map, right } from 'fp-ts/lib/Either.js'
 import { isGeneratedAuthority } from '../../configuration/generated.js'
@@ -48,7 +48,7 @@ const withSource = <A>(
 ): Promise<OrRefusal<A>> =>
   withDirectory(host, out, (contents) => map((source: Source) => () => work(source, contents))(sourceIn(contents)))
 
-/** Returns the servers that the directory knows. It refuses whatever would stop a later change of the directory. */
+/** Returns the servers that the directory knows. It refuses whatever a later write would, such as an edit. */
 export const readEnsemble = (
   host: Pick<FolderHost, 'files' | 'lock'>,
   out: string,
@@ -65,7 +65,7 @@ const update = (
     return isLeft(plan) ? plan : writePlan(host, contents, plan.right)
   })
 
-/** Returns the plan that records what the running servers report. They know later revocations than an old copy does. */
+/** Returns the plan that updates the source from the running servers. An old copy may also lack their revocations. */
 const planFromLive = (source: Source, live: LiveMembers, purpose: Plan['purpose']): Plan => {
   const later = revocationsBeyond(revocationsOf(source), live.revocations)
   const note = `this directory lacked the revocations ${showRevocations(later)}. It now has them, and new certificates for its clients among them`
@@ -92,7 +92,7 @@ export const refreshFolders = (host: FolderHost, out: string, live: LiveMembers)
   })
 
 /**
- * Refreshes the folders, and writes that of a new observer. Its id is always new, so no id can get two folders.
+ * Refreshes the folders, and writes one for a new observer. It gets an unused id, so no two hosts share an id.
  * @param leaving the member that leaves as the new server joins
  */
 export const issueServer = (
@@ -120,7 +120,8 @@ export const issueServer = (
 
 /**
  * Replaces the certificates of all servers and clients.
- * @param findLive returns the live members, which may include a colleague's. Without a leader, the last known ones count.
+ * @param findLive returns the live members, which another copy of the directory may have changed. Without a leader, the
+ * last known ones count.
  */
 export const renewCertificates = (
   host: FolderHost,
@@ -162,7 +163,7 @@ export const revokeClient = (
       return refuse('bad-request', `${name} uses your own CA. Revoke it as in docs/hand-written.md#revocation-lists`)
     const live = await findLive(before.ensemble)
     const plan: Plan = live ? planFromLive(before, live, 'refresh') : { source: before, purpose: 'refresh' }
-    // The time also covers a colleague's generation that neither this directory nor a server has shown.
+    // Using the time also covers a generation that another copy of the directory has issued, and no server reports.
     const generation = Math.max(Math.floor(Date.now() / 1000), (revocationsOf(plan.source).get(name) ?? 0) + 1)
     return right({ ...plan, source: withRevocations(plan.source, new Map([[name, generation]])) })
   })

@@ -12,6 +12,7 @@ import { CLIENTS, FILES, serverFileOf } from './layout.js'
 import { type OrRefusal, refuse } from './refusal.js'
 
 export interface Contents {
+  /** The path of the directory. */
   readonly out: string
   /** The names directly in `out`. */
   readonly names: readonly string[]

@@ -35,11 +35,13 @@ export const createEnsemble = (
     },
   })
 
+/** Returns whether the directory has exactly these servers, and no command has seen the ensemble run yet. */
 const isUnchangedSince = ({ ensemble }: Source, { isForSystemd }: Layout, specs: readonly ServerSpec[]): boolean =>
   ensemble.founders.length > 0 &&
   ensemble.isForSystemd === isForSystemd &&
   ensemble.servers.map(({ member }) => lineOf(member)).join() === specs.map(advertisedMemberOf).map(lineOf).join()
 
+/** Generates the CA, the secrets and the ensemble id, and writes them with all folders. */
 const writeNewEnsemble = async (
   host: FolderHost,
   layout: Layout,
@@ -97,6 +99,7 @@ interface Creation<A> {
   readonly repeat: (contents: Contents) => Work<A> | undefined
 }
 
+/** Writes a vacant directory. Refuses any other, unless the same command has written it. */
 const create = async <A>(host: FolderHost, layout: Layout, specs: readonly ServerSpec[], creation: Creation<A>) => {
   const shared = checkSharedHosts(specs, layout)
   if (shared !== undefined) return refuse('bad-request', shared)
@@ -108,10 +111,14 @@ const create = async <A>(host: FolderHost, layout: Layout, specs: readonly Serve
   })
 }
 
+/** Returns whether the directory has only the lock, or the remains of an interrupted attempt. */
 const isVacant = ({ names }: Contents): boolean =>
   names.some((name) => name.startsWith(FILES.unfinished)) || names.every((name) => name.startsWith(LOCK))
 
-/** No command has reported the files beside the marker, so no server can be using them. */
+/**
+ * Deletes the remains of an interrupted attempt, and runs `write` while the marker `FILES.unfinished` exists. No
+ * command has reported success for the files beside that marker, so no server can be using them.
+ */
 const startOver = async <A>(files: Files, contents: Contents, write: Work<A>): Promise<OrRefusal<A>> => {
   const { out } = contents
   // An interrupted attempt may have created `out` without making its name durable.

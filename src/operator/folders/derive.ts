@@ -22,7 +22,7 @@ export type Write = readonly [name: string, bytes: Uint8Array]
 /** A derived trust store. */
 export interface TrustStore {
   readonly name: string
-  /** The file of the source that it follows. */
+  /** The file of the source from which it is derived. */
   readonly input: string
   readonly blocks: readonly string[]
 }
@@ -35,7 +35,7 @@ export const storesOf = ({ ensemble, trusted, trustedByClients }: Source): reado
   { name: FILES.trusted, input: FILES.clientTrustStore, blocks: trustedByClients },
 ]
 
-/** For a stamp, each PEM block is a key without a value. */
+/** Treats each PEM block as a key without a value, so that a trust store can have a stamp like a zoo.cfg. */
 export const valuesOfBlocks = (blocks: readonly string[]): Values => new Map(blocks.map((block) => [block, '']))
 
 /**
@@ -56,7 +56,8 @@ export const derive = (
   const valid = traverseArray((server: KnownServer) => settingsOf(source, server))(serversWith(ensemble, 'member'))
   if (isLeft(valid)) return valid
   const present = (name: string): string | undefined => textIn(contents, name)
-  // The operator's editor may not have synced these, and a power cut must not undo what the folders already show.
+  // These are written even if unchanged, because the operator's editor may not have synced them. Otherwise, a power cut
+  // could undo an edit that the folders already have.
   const inputs = [
     [FILES.settings, withValues(present(FILES.settings) ?? SETTINGS_HEADER, source.settings)],
     [FILES.trustStore, pemWith(contents, FILES.trustStore, source.trusted)],
@@ -80,8 +81,8 @@ export const derive = (
 }
 
 /**
- * Returns a PEM file with exactly these blocks. The text between blocks remains unless one must go. The revocations come
- * first, so that a half-copied file cannot have an authority without them.
+ * Returns the PEM file `name` with exactly these blocks. It keeps the operator's comments unless a block is removed.
+ * The revocations come first, so that a half-copied file cannot have an authority without them.
  */
 const pemWith = (contents: Contents, name: string, all: readonly string[]): string => {
   const [revoked, blocks] = [all.filter(isRevocationBlock).join(''), all.filter((block) => !isRevocationBlock(block))]
@@ -93,6 +94,7 @@ const pemWith = (contents: Contents, name: string, all: readonly string[]): stri
   return revoked + (added.length === 0 ? text : `${text.trimEnd()}\n${added.join('')}`)
 }
 
+/** Replaces the stamp of a PEM file. */
 const stamped = (pem: string, blocks: readonly string[]): string => {
   const lines = pem.split(/\r\n?|\n/).filter((line) => !line.trim().startsWith(STAMP))
   return `${lines.join('\n').trimEnd()}\n${stampOf(valuesOfBlocks(blocks))}\n`
@@ -122,6 +124,7 @@ export const describeChanges = (source: Source, contents: Contents, writes: read
   ]
 }
 
+/** Returns the notes about a rewritten zoo.cfg: settings to change on its host, and roster lines whose edit is lost. */
 const describeZooCfg = (source: Source, server: KnownServer, contents: Contents): readonly string[] => {
   const { host, id } = server.member
   const name = serverFileOf(id, 'zooCfg')

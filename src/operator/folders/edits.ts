@@ -42,6 +42,7 @@ const indent = (line: string): string => `  ${line}`
 const commandOn = ({ out }: Contents, program: string, ...names: readonly string[]): string =>
   indent([program, ...names.map((name) => shellQuote(path.join(out, name)))].join(' '))
 
+/** If the operator has edited a setting in a derived zoo.cfg, returns the steps to keep or discard the edit. */
 const editOfZooCfg = (source: Source, server: KnownServer, contents: Contents): readonly string[] => {
   const { id } = server.member
   const name = serverFileOf(id, 'zooCfg')
@@ -66,10 +67,10 @@ const editOfZooCfg = (source: Source, server: KnownServer, contents: Contents): 
 
 const linesOf = (blocks: readonly string[]): readonly string[] => blocks.join('').trimEnd().split('\n').map(indent)
 
-/** An error has a limited length, and must not end within a block. */
+/** The most characters of PEM that a message quotes, because a longer error could be truncated within a block. */
 const MAX_SHOWN = 1500
 
-/** A trust store has no place for a key, and a message must not show one. */
+/** Returns the steps to keep or discard an edit of a derived trust store, if it has one. Never quotes a key. */
 const editOfStore = ({ blocks, input, name }: TrustStore, contents: Contents): readonly string[] => {
   const [file, target] = [name, input].map((each) => path.join(contents.out, each))
   const [present, own] = [blocksIn(contents, name), blocksIn(contents, FILES.authority)]
@@ -107,7 +108,7 @@ const editOfStore = ({ blocks, input, name }: TrustStore, contents: Contents): r
   ]
 }
 
-/** A password file has no room for a stamp, so the operator must say which one is current. */
+/** Returns the steps to take if the two password files differ. They have no stamp, so the operator must choose one. */
 const editOfPassword = ({ adminPassword = '' }: Source, contents: Contents): readonly string[] => {
   const [present, stored] = [textIn(contents, FILES.adminPassword) ?? '', adminPassword].map((text) =>
     firstLinesWithText(text).join(),

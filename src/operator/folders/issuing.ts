@@ -102,6 +102,6 @@ export const requestsFor = (
   ])
 }
 
-/** A certificate with another kind of subject is the operator's own, and stays. */
+/** Returns whether a certificate is for another id or host. One without `CN=server-N` is the operator's, and stays. */
 const isMisplaced = (facts: CertificateFacts, subject: string, host: string): boolean =>
   /^CN=server-\d+$/.test(facts.subject) && (facts.subject !== subject || !facts.hasHost(host))

@@ -12,7 +12,8 @@ import type { Source } from './source.js'
 import { settingsOf } from './zoo-cfg.js'
 
 /**
- * While a member has its own value for one of the ensemble's timeouts or secrets, the common one may be outdated.
+ * Refuses unless the server `id` would get the same timeouts and secrets as every member. If settings.cfg overrides one
+ * for a member, a change is unfinished, so the common value may be outdated.
  * @param before the roster without the new server
  * @param sessionKeyIds those of the leader, if there is one
  */

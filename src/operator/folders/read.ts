@@ -26,6 +26,7 @@ export const sourceIn = (contents: Contents): OrRefusal<Source> => {
   return chain((source: Source) => checkEdits(source, contents))(withInputs(read.right, contents))
 }
 
+/** Completes the content of roster.json with the other files of the source. */
 const withInputs = ({ applications, ensemble, migrated }: Recorded, contents: Contents): OrRefusal<Source> => {
   const fileOf = (name: string): string => path.join(contents.out, name)
   const lost = [FILES.trustStore, FILES.clientTrustStore].find((name) => trustIn(contents, name).length === 0)
@@ -36,7 +37,7 @@ const withInputs = ({ applications, ensemble, migrated }: Recorded, contents: Co
     return refuse('unusable', `${fileOf(FILES.trustStore)} has a damaged revocation. Restore it from your copy`)
   const settings = readSettings(text, fileOf(FILES.settings))
   if (isLeft(settings)) return settings
-  // A folder that is written again may replace a lost disk.
+  // A server whose folder is gone stops being a founder, because its next folder may be for a replaced disk.
   const founders = ensemble.founders.filter((id) =>
     [serverFileOf(id, 'zooCfg'), serverFileOf(id, 'own')].some((name) => contents.files.has(name)),
   )

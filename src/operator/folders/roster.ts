@@ -1,4 +1,4 @@
-/** Every server that the directory has known, and how each command changes that list. Pure. */
+/** The *roster* lists every server that the init directory has known. This file has its transitions. Pure. */
 import type { Revocations } from '../../configuration/revocations.js'
 import type { Configuration, Member, ServerId } from '../../core/configuration.js'
 import { isBefore, ZERO, type Zxid } from '../../core/zxid.js'
@@ -9,6 +9,7 @@ import { type Layout, locationOf, type ServerPlace } from './layout.js'
 import { advertisedMemberOf, checkAddresses, type ServerSpec, TLS_CLIENT_PORT, withFreePorts } from './server-specs.js'
 
 /**
+ * A server's relation to the ensemble:
  * - `member`: one of the last known members.
  * - `candidate`: it has a folder, and may be about to join.
  * - `dropped`: `--for-restore` has omitted it. It keeps its folder until the restored ensemble serves, so that a
@@ -27,7 +28,7 @@ export interface KnownServer {
   readonly home: string
   /** Whether another copy of the directory has issued its folder. A host may then already run under its id. */
   readonly isAdopted: boolean
-  /** Whether the client files may name it. They never name a server that has not served. */
+  /** Whether the client files list it. A server that joins later must first have served. */
   readonly isProven: boolean
   /** The member whose addresses a candidate may share, because that member leaves as it joins. */
   readonly replaces?: ServerId | undefined
@@ -65,7 +66,7 @@ export interface LiveMembers {
   readonly sessionKeyIds: readonly string[]
   /** The revocations that any server enforces. */
   readonly revocations: Revocations
-  /** The members that may never have served. */
+  /** The observers that are not ready now, and so may never have served. */
   readonly unreadyObservers: readonly ServerId[]
 }
 
@@ -73,7 +74,6 @@ export interface LiveMembers {
 export const serversWith = ({ servers }: Roster, ...standings: readonly Standing[]): readonly KnownServer[] =>
   servers.filter(({ standing }) => standings.includes(standing))
 
-/** Returns the servers that have a folder. */
 export const serversWithFolder = (roster: Roster): readonly KnownServer[] =>
   serversWith(roster, 'member', 'candidate', 'dropped')
 
@@ -127,7 +127,7 @@ export const emptyEnsemble = ({ isForSystemd, out }: Layout): ExistingEnsemble =
   founders: [],
 })
 
-/** Returns a member whose folder this directory issues. */
+/** Returns the entry for a member whose folder this directory issues. */
 export const serverIssuedHere = (spec: ServerSpec, { out }: Layout): KnownServer => ({
   member: advertisedMemberOf(spec),
   standing: 'member',
@@ -138,7 +138,7 @@ export const serverIssuedHere = (spec: ServerSpec, { out }: Layout): KnownServer
   isProven: true,
 })
 
-/** Returns a member whose folder another copy of the directory has issued. */
+/** Returns the entry for a member that another copy of the directory has added. Its HTTP ports are a guess. */
 export const serverIssuedElsewhere = (member: Member, ensemble: ExistingEnsemble): KnownServer => {
   const neighbours = serversWith(ensemble, 'member').map(specOf)
   const spec = withFreePorts(specOf({ member, admin: undefined, metrics: undefined }), neighbours)
@@ -173,7 +173,7 @@ export const withLiveMembers = (ensemble: ExistingEnsemble, live: LiveMembers): 
   }
 }
 
-/** A wildcard host does not say where a member is, so such a member keeps its known addresses, or gets no entry. */
+/** Returns the entry for a live member. One with a wildcard host keeps its known address, or gets no entry. */
 const liveServerOf = (member: Member, ensemble: ExistingEnsemble, hasServed: boolean): readonly KnownServer[] => {
   const known = serverIn(ensemble, member.id)
   const line = hasWildcardHost(member) ? known && { ...known.member, role: member.role } : member

@@ -113,7 +113,7 @@ export const prefixOf = ({ member }: KnownServer): string => `server.${member.id
 const omittedBy = (settings: Values, server: KnownServer): readonly string[] =>
   (settings.get(prefixOf(server) + OMITS) ?? '').split(',').flatMap((key) => key.trim() || [])
 
-/** Returns what a server gets unless settings.cfg has lines for it. */
+/** Returns a server's values before its `server.N.` lines in settings.cfg apply. */
 export const defaultValuesOf = (settings: Values, server: KnownServer, roster: Roster): Values =>
   new Map([...ownValuesOf(server, roster), ...[...settings].filter(([key]) => !isEnsembleKey(key))])
 
@@ -127,7 +127,7 @@ export const serverValuesOf = (settings: Values, server: KnownServer, roster: Ro
   return valuesOf([...defaultValuesOf(settings, server, roster), ...own].filter(([key]) => !omitted.includes(key)))
 }
 
-/** Returns the lines that give one server these values if they end settings.cfg. It must lack a key without a value. */
+/** Returns the lines to append to settings.cfg so that one server gets these values. Undefined omits a key. */
 export const linesFor = (
   settings: Values,
   server: KnownServer,

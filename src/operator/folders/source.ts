@@ -1,4 +1,4 @@
-/** The content of the folder `source`, from which all else is derived, and the format of its roster.json. Pure. */
+/** The *source* of an init directory, from which all else is derived, and the format of its roster.json. Pure. */
 import { type Either, isLeft, left, map, mapLeft, right, traverseArray } from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { NO_REVOCATIONS, type Revocations, revocationsIn } from '../../configuration/revocations.js'
@@ -21,7 +21,7 @@ export interface Source {
   readonly applications: readonly string[]
   /** The content of admin.password. */
   readonly adminPassword: string | undefined
-  /** The checksums of the derived files that the migration has read. They have no stamp, and no edit that is new. */
+  /** The checksums of the derived files that the migration has read. They lack a stamp, but count as unedited. */
   readonly migrated: readonly string[]
   /** Set until the result of the migration is written. */
   readonly isMigrating?: true
@@ -81,7 +81,7 @@ export const renderRoster = ({ applications, ensemble, migrated }: Recorded): st
   return `${JSON.stringify(stored, undefined, 2)}\n`
 }
 
-/** Parses the roster.json of the directory `out`, or returns what is wrong with it. */
+/** Parses roster.json, or returns what is wrong with it. The file omits `out`, the path of the directory. */
 export const readRoster = (text: string, out: string): Either<string, Recorded> => {
   const read = readJson(storedCodec, text)
   if (isLeft(read)) return read

@@ -11,7 +11,10 @@ export const STAMP = '# Checksums of what zab has written:'
 /** Returns a short checksum, which detects edits. */
 export const checksumOf = (text: string): string => bytesToHex(sha256(utf8ToBytes(text))).slice(0, 16)
 
-/** A mark begins with a checksum of the key alone, so that a deleted key shows even if the source has changed its value. */
+/**
+ * Returns a key's entry in the stamp. It begins with a checksum of the key alone, so that a deleted key shows even if
+ * the source has changed its value.
+ */
 const markOf = (key: string, value?: string): string =>
   checksumOf(key).slice(0, 6) + (value === undefined ? '' : checksumOf(key + value).slice(0, 6))
 
@@ -32,6 +35,7 @@ export const stampIn = (text: string): string | undefined =>
  */
 export const editedKeysIn = (text: string, present: Values, derived: Values): readonly string[] => {
   const stamp = stampIn(text)
+  // A present key must have its mark in the stamp, and an absent key must have none.
   const isAsWritten = (key: string): boolean =>
     stamp?.includes(` ${markOf(key, present.get(key))}`) === present.has(key)
   return differingKeys(present, derived).filter((key) => !isAsWritten(key))

@@ -61,7 +61,7 @@ export const withDirectory = <A>(
   choose: (contents: Contents) => OrRefusal<Work<A>>,
 ): Promise<OrRefusal<A>> => {
   const run = async (): Promise<OrRefusal<A>> => {
-    // The lock would leave a file in a directory that is not ours.
+    // Locking creates a file. A directory without a roster may not be ours, so `choose` must accept it first.
     const first = await readContents(host.files, out)
     if (isLeft(first)) return first
     const checked = first.right.files.has(FILES.roster) ? first : choose(first.right)
@@ -130,7 +130,10 @@ export const writePlan = async (host: FolderHost, contents: Contents, plan: Plan
   })
 }
 
-/** Returns false if another command has taken the id. The lock does not exclude one on every file system. */
+/**
+ * Reserves a new id by creating its certificate file exclusively, because some file systems do not support the lock.
+ * Returns false if another command has taken the id.
+ */
 const claimId = async (files: Files, out: string, id: ServerId): Promise<boolean> => {
   await files.makeDirectory(folderOf(out, id))
   return withFile(files, path.join(out, serverFileOf(id, 'own')), () => Promise.resolve(true), 'create').catch(
@@ -141,6 +144,7 @@ const claimId = async (files: Files, out: string, id: ServerId): Promise<boolean
   )
 }
 
+/** Performs the writes in order, and then deletes the folders of removed servers. */
 const apply = async (files: Files, source: Source, contents: Contents, writes: readonly Write[]): Promise<void> => {
   const { ensemble } = source
   const { out } = ensemble
@@ -165,7 +169,7 @@ export const writeFile = async (files: Files, out: string, [name, bytes]: Write)
   await replaceFile(files, path.dirname(file), path.basename(file), bytes)
 }
 
-/** The zoo.cfg goes first, so that an incomplete folder cannot start a server. */
+/** Deletes zoo.cfg first, so that an incomplete folder cannot start a server. */
 const removeFolder = async (files: Files, out: string, id: ServerId): Promise<void> => {
   await removeDurably(files, folderOf(out, id), SERVER_FILES.zooCfg)
   await files.removeDirectory(folderOf(out, id))

@@ -43,7 +43,7 @@ export interface MemberCommand {
 
 /** What the command is about to do, or has written. */
 export type Progress =
-  /** A step that is not due waits for its reason to persist. */
+  /** `isDue` is false while the command waits to confirm the step's reason, such as that a voter stays down. */
   | { readonly kind: 'Step'; readonly step: ChangeStep; readonly isDue: boolean; readonly directory: ExistingEnsemble }
   | { readonly kind: 'Inspected'; readonly address: Address; readonly inspection: HostInspection }
   | { readonly kind: 'Refreshed'; readonly notes: readonly string[] }
@@ -70,7 +70,7 @@ interface State {
 
 const POLL_MS = 500
 
-/** Makes the change. It waits without a limit only for the new server. A refusal that comes first changes nothing. */
+/** Makes the change. It waits without a limit only for the new server. A refusal of the first step changes nothing. */
 export const changeMembers = async (
   host: MemberHost,
   command: MemberCommand,
@@ -117,7 +117,10 @@ const repeatSteps = async (task: Task, first: State): Promise<Either<Refusal, Ch
   }
 }
 
-/** Reads the records after the survey, because a command writes its record before its request. */
+/**
+ * Collects the facts for the next decision, or undefined without a leader. It reads the recorded replacements after the
+ * survey, because a command records one before it sends the request that a survey could show.
+ */
 const surveyEnsemble = async (task: Task, state: State): Promise<Observation | undefined> => {
   const { addresses = [], change, host, out } = task
   const live = liveEnsembleOf(await askForReports(host, [...addresses, ...addressesIn(state.directory)]))
@@ -155,7 +158,10 @@ const refresh = async (task: Task, { run }: State, live: LiveEnsemble): Promise<
   return right(afterWriting(run, live, written.right))
 }
 
-/** Writes the folder of the new server, unless this run has done so. A folder only ever gets an unused id. */
+/**
+ * Gives the new server an unused id, and writes its configuration and certificate. After a failed request, the same run
+ * reuses that folder instead of taking another id.
+ */
 const writeNewFolder = async (
   task: Task,
   state: State,
@@ -172,6 +178,7 @@ const writeNewFolder = async (
   return right([afterWriting({ ...state.run, issued: member }, live, written.right), member])
 }
 
+/** Deletes the records of the replacements that are over. */
 const forgetFinished = async ({ change, host, out }: Task, { live, replacements }: Observation): Promise<void> => {
   for (const each of replacements)
     if (isReplacementOver(each, change, live)) await forgetReplacement(host.files, out, each)
@@ -192,7 +199,7 @@ const perform = async (
   return isLeft(issued) ? issued : send(task, issued.right[0], live, { joining: issued.right[1], leaving })
 }
 
-/** The next survey shows whether the request has succeeded. */
+/** Records any replacement, and sends the request. Only the next survey shows whether it has succeeded. */
 const send = async (
   { change, credentials, host, observe, out }: Task,
   state: State,

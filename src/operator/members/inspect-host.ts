@@ -8,7 +8,10 @@ import { REPORT_TIMEOUT_MS } from '../survey/access.js'
 import { readSummary } from '../survey/survey.js'
 import type { HostInspection } from './next-step.js'
 
-/** DNS reveals an alias even of a member that is down. The port reveals another IP address of a running server. */
+/**
+ * Finds out whether a server already lives at `address`. DNS reveals an alias of a member, even if that member is down.
+ * The client port reveals a running server, even under another IP address.
+ */
 export const inspectHost = async (
   host: Pick<Host, 'dial' | 'lookup'>,
   address: Address,

@@ -44,7 +44,7 @@ export const reportOf = ({ reports }: LiveEnsemble, server: ServerId): Report | 
  */
 export type Health = 'Ready' | 'Silent' | 'Down'
 
-/** Returns the standing of a member. */
+/** Combines the leader's view of a member with the member's own report. */
 export const healthOf = (live: LiveEnsemble, { id, role }: Member): Health => {
   const status = live.leader.members.find((member) => member.id === id)?.status
   const own = reportOf(live, id)

@@ -145,8 +145,8 @@ const checkAddition = (
 }
 
 /**
- * A member that already has the role of the old one may be its successor, or a host that the operator has named by
- * mistake. In that case, the removal would shrink the ensemble.
+ * Refuses to finish a replacement that this directory has not begun. A member that already has the old one's role may
+ * be a host that the operator has named by mistake, and the removal would then shrink the ensemble.
  */
 const checkSuccessor = (
   member: Member,
@@ -157,7 +157,7 @@ const checkSuccessor = (
     ? { code: 'not-successor', member, old }
     : undefined
 
-/** The operator would install the new folder over the files of the server that is there. */
+/** Refuses a host that already has a server, because the operator would install the new folder over its files. */
 const checkHost = (
   { address }: Addition,
   inspection: HostInspection | undefined,
@@ -174,13 +174,17 @@ const checkHost = (
   return inspection.isOccupied ? { code: 'address-in-use', address } : undefined
 }
 
-/** A voter may become the leader, whose settings then apply to all. An old copy of the directory gives it outdated ones. */
+/**
+ * Refuses to promote a server that has a setting which no voter shares, because it could become the leader and apply
+ * that setting to all. This happens if its folder comes from an outdated copy of the init directory.
+ */
 const checkSettings = (newcomer: Member, voters: readonly Member[], live: LiveEnsemble): Refusal | undefined => {
   const configuredOf = ({ id }: Member) => ({ id, settings: reportOf(live, id)?.settings })
   const drift = driftOf(configuredOf(newcomer), voters.map(configuredOf))
   return drift.length === 0 ? undefined : { code: 'other-settings', member: newcomer, drift }
 }
 
+/** Adds the new server as an observer. It may take the address of the old member only if that member is down. */
 const enlistStep = (addition: Addition, old: Member | undefined, live: LiveEnsemble): ChangeStep => {
   if (old === undefined || !isAt(old, addition.address)) return { kind: 'Enlist', addition, leaving: undefined }
   return healthOf(live, old) === 'Down'
@@ -213,6 +217,10 @@ const pathOf = (live: LiveEnsemble, from: Member, to: Member) => {
 
 // --- Removing
 
+/**
+ * Removes a member if enough voters remain. An observer needs no check. A dead voter needs only a ready majority,
+ * because the ensemble already runs without it. A live one needs all remaining voters.
+ */
 const removeStep = (member: Member, live: LiveEnsemble): ChangeStep => {
   const isDown = healthOf(live, member) === 'Down'
   const check = isDown ? checkMajority : checkReadyRemoval
@@ -220,14 +228,17 @@ const removeStep = (member: Member, live: LiveEnsemble): ChangeStep => {
   return refusal === undefined ? { kind: 'Remove', member, isDown } : refuse(refusal)
 }
 
-/** The leader checks this too, but it still counts a voter that has just failed. */
+/** Requires a ready majority of the remaining voters. The leader's own check may count one that has just failed. */
 const checkMajority = (member: Member, live: LiveEnsemble): Refusal | undefined => {
   const staying = votersBesides(live, member.id)
   const ready = staying.filter((voter) => healthOf(live, voter) === 'Ready')
   return 2 * ready.length > staying.length ? undefined : checkVoters(staying, live)
 }
 
-/** A majority is not enough. A voter that is down would miss the removal, and might never find the others again. */
+/**
+ * Requires three or more remaining voters, all ready and connected. One that is down would miss the removal, and might
+ * never find the others again.
+ */
 const checkReadyRemoval = (member: Member, live: LiveEnsemble): Refusal | undefined => {
   const staying = votersBesides(live, member.id)
   if (staying.length < MIN_VOTERS) return { code: 'too-few-voters', member }
@@ -256,6 +267,7 @@ const checkRecorded = (members: readonly Member[], live: LiveEnsemble): Refusal 
     })
     .at(0)
 
+/** Ends the command once every ready member has recorded the last change. */
 const finalStep = (live: LiveEnsemble): ChangeStep => {
   const { members } = live.configuration
   const ready = members.filter((member) => healthOf(live, member) === 'Ready')

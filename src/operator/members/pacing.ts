@@ -32,7 +32,7 @@ export interface Observation extends Evidence {
 
 export interface Decision {
   readonly step: ChangeStep
-  /** False while the step waits for its reason to persist. */
+  /** False until the step has been the next one for as long as `delayOf` demands. */
   readonly isDue: boolean
   /** Whether to update the folders before the step. */
   readonly mustRefresh: boolean
@@ -54,6 +54,7 @@ export const decide = (change: Change, before: Run, seen: Observation | undefine
   return { step, isDue, mustRefresh: seen !== undefined && mustRefresh(step, isDue, seen.live, run), run }
 }
 
+/** Like `nextStep`, but also notices an outdated leader, and that another command has removed the new server. */
 const stepFor = (change: Change, seen: Observation | undefined, run: Run): ChangeStep => {
   if (seen === undefined || isOutdated(seen.live, run)) return { kind: 'Refuse', refusal: { code: 'no-leader' } }
   return run.hasJoined && newcomerOf(change, seen.live) === undefined
@@ -61,6 +62,7 @@ const stepFor = (change: Change, seen: Observation | undefined, run: Run): Chang
     : nextStep(change, seen.live, seen)
 }
 
+/** Returns whether the leader reports older members than this run has already written to the folders. */
 const isOutdated = ({ configuration }: LiveEnsemble, { refreshed }: Run): boolean =>
   Zxids.isAfter(refreshed?.version ?? Zxids.ZERO, configuration.version)
 
@@ -82,8 +84,9 @@ const delayOf = (step: ChangeStep, obstacleTimeoutMs: number): number => {
 }
 
 /**
- * The last change may come from an interrupted run, so the folders follow as soon as the command proceeds. An addition can
- * still be refused until it has issued its folder, which refreshes the others.
+ * Returns whether to rewrite the folders now. A run does so before its first step, because an interrupted run may have
+ * left them outdated. `Enlist` is exempt, because it writes them itself. Later, a run rewrites them when the members
+ * change, or when an observer becomes ready.
  */
 const mustRefresh = (step: ChangeStep, isDue: boolean, live: LiveEnsemble, run: Run): boolean => {
   const { refreshed } = run
@@ -96,7 +99,7 @@ const mustRefresh = (step: ChangeStep, isDue: boolean, live: LiveEnsemble, run: 
   )
 }
 
-/** Returns the members that may never have served. A voter has, because it was in sync at its promotion. */
+/** Returns the only members that may never have served, because a voter was in sync at its promotion. */
 export const unreadyObserversIn = (live: LiveEnsemble): readonly ServerId[] =>
   live.configuration.members
     .filter((member) => member.role === 'observer' && healthOf(live, member) !== 'Ready')

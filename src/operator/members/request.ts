@@ -46,5 +46,5 @@ export const sendRequest = async (
   }
 }
 
-/** Names the host as its certificate does. */
+/** Uses the host of the server line, because that is the name in the member's certificate. */
 const clientAddressOf = ({ clientAddress, host }: Member) => (clientAddress ? [{ host, port: clientAddress.port }] : [])

@@ -1,4 +1,4 @@
-/** Decides with which ensemble id a restore may replace the data of the local servers, if with any. Pure. */
+/** Chooses the ensemble id of a restore, and checks that the local servers may take it. Pure. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { Epoch } from '../../core/zxid.js'
@@ -40,8 +40,8 @@ const LATE_EPOCH: RestoreFailure = {
 }
 
 /**
- * Returns a new id. Its epoch is one step (EDGE-2) above the backup, `reached` and the local servers. Only one server
- * draws by default, so the same command on every host cannot create several ensembles.
+ * Returns a new id. Its epoch is `epochLimits.step` (EDGE-2) above the backup, `reached` and the local servers. Only
+ * one server draws by default, so the same command on every host cannot create several ensembles.
  */
 const drawId = (
   backup: Backup,
@@ -69,7 +69,7 @@ const drawId = (
 
 const epochReachedBy = ({ epoch, server }: OldData): Epoch => Math.max(epoch, epochInId(server.ensembleId))
 
-/** Returns a failure if the server would differ from the first restored one, has used the id, or is beyond it. */
+/** Refuses an id that is for another backup or other voters, that the server has used, or whose epoch is too low. */
 const checkId = (id: string, backup: Backup, old: OldData): RestoreFailure | undefined => {
   const { epoch, identity, isUnused, server } = old
   if (!isIdOf(id, backup, server.ensemble))

@@ -1,4 +1,4 @@
-/** The reasons for which a restore fails. Only `storage` can follow a change of the data. */
+/** The reasons for which a restore fails. With any code but `storage`, it has changed no data. */
 
 export interface RestoreFailure {
   readonly code:
@@ -24,7 +24,10 @@ export interface RestoreFailure {
 export const RUNBOOK = 'docs/runbook.md#restore'
 export const TO_REJOIN = 'To bring one server back into an ensemble that serves, see docs/troubleshooting.md#lost-disk'
 
-/** Does not mention --clone, with which an operator in a hurry could start a second leader for the same clients. */
+/**
+ * Returns the refusal for a running server. It does not mention --clone, with which an operator in a hurry could start
+ * a second leader for the same clients.
+ */
 export const stillRunning = (evidence: string): RestoreFailure => ({
   code: 'running',
   text: `${evidence}. A restore replaces a whole ensemble, so all old and new servers must be stopped: see ${RUNBOOK}. ${TO_REJOIN}`,

@@ -1,4 +1,4 @@
-/** Retires the data that a restore replaces. The caller must hold the lock on the directories. */
+/** Archives the data that a restore replaces. The caller must hold the lock on the directories. */
 import * as path from 'node:path'
 import type { Files } from '../../host/host.js'
 import { epochInId, isRestored } from '../../server/peers/identity.js'
@@ -9,7 +9,7 @@ import { UNFINISHED_RESTORE } from '../backup/read-directory.js'
 import { type OldData, versionDirectoryOf } from './old-data.js'
 
 const KEPT_PREFIX = 'before-restore-'
-/** The name of such a folder until it has all files. */
+/** The name of an archive folder until it has all files. */
 const PARTIAL = 'before-restore.part'
 
 /**
@@ -39,7 +39,10 @@ export const keepAside = async (files: Files, old: OldData, newId: string): Prom
   return kept.toSorted()
 }
 
-/** Links the files of a directory into a new folder in it. Unlike renames, links never split a history between two places. */
+/**
+ * Hard-links the files of `directory` into its new subfolder `folder`, which appears atomically. With renames, a crash
+ * could split the history between the two places.
+ */
 const linkFiles = async (files: Files, directory: string, folder: string): Promise<void> => {
   const names = await filesIn(files, directory)
   if (names.length === 0) return
@@ -60,10 +63,10 @@ const filesIn = async (files: Files, directory: string): Promise<readonly string
   return names
 }
 
-/** Writes a superblock that no server accepts. It preserves the summary for a repeated restore. */
+/** Writes a superblock that no server accepts. It keeps what a repeated restore needs to know of the old data. */
 const markUnfinished = (files: Files, old: OldData, newId: string): Promise<void> => {
   const { epoch, identity, last, members, server } = old
-  // Even a wiped server may have served under the id in its zoo.cfg. A restore with that id must not pass for a repetition.
+  // Even a wiped server may have served under the id in its zoo.cfg. A higher epoch makes `checkId` refuse that id.
   const served = isRestored(server.ensembleId) && server.ensembleId !== newId ? epochInId(server.ensembleId) + 1 : 0
   const bytes = encodeSuperblock({
     ...BLANK,

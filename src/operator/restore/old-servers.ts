@@ -11,8 +11,8 @@ import type { Address } from '../../transport/address.js'
 import type { OldData } from './old-data.js'
 
 /**
- * Returns the voters in the local data and in the backup. A clone leaves the backup's voters alone, unless it takes the
- * address of one of the backup's members.
+ * Returns the voters in the local data and in the backup. A clone omits the backup's voters, which may keep running,
+ * unless it takes the address of one of the backup's members.
  */
 export const oldVotersOf = (
   local: readonly OldData[],
@@ -30,7 +30,7 @@ export const oldVotersOf = (
 export const newMembersOf = (local: readonly OldData[]): readonly Member[] =>
   local.flatMap(({ server }) => server.ensemble.members)
 
-/** A server may list itself with a wildcard host, so only the id identifies such a line. */
+/** Returns whether the new ensemble has the old member's address. A line with a wildcard host is compared by its id. */
 const isListed = (local: readonly OldData[], old: Member): boolean =>
   newMembersOf(local).some(({ electionPort, host, id }) =>
     isWildcardHost(old.host) ? id === old.id : host === old.host && electionPort === old.electionPort,
@@ -74,6 +74,7 @@ interface Port {
   readonly election?: Address
 }
 
+/** Returns every port at which an old or new server could be listening. */
 const portsOf = (local: readonly OldData[], oldVoters: readonly Member[]): readonly Port[] => {
   const electionPorts = [...newMembersOf(local), ...oldVoters].flatMap((member) =>
     addressesOf(member, 'electionPort').map((address) => ({ id: member.id, address, election: address })),
@@ -99,7 +100,7 @@ const CONNECT_TIMEOUT_MS = 2500
 /** A connection that lasts this long is open. This is far below the time for which a server waits for a handshake. */
 const OPEN_AFTER_MS = 500
 
-/** Sends nothing, because a running server may close a connection after its first byte. */
+/** Tests whether a connection lasts. It sends nothing, because a server may close it after the first byte. */
 const probe = (network: Pick<Network, 'dial'>, address: Address): Promise<PortState> =>
   new Promise((resolve) => {
     if (address.port === 0) return resolve('Unreachable')

@@ -21,7 +21,7 @@ export interface Target {
   readonly server: StartConfiguration
 }
 
-/** The new id is written last, so this also refuses a file whose encoding could not take it. */
+/** Reads a zoo.cfg. Refuses one that `writeId` could not edit, because that step comes after the data is replaced. */
 export const readTarget = async (
   files: Files,
   zooCfg: string,

@@ -21,7 +21,7 @@ export interface SessionOptions {
 
 /** Opens a session at the first of the servers that grants one. Rejects with a ZooKeeperError. */
 export const openClient = (host: SurveyHost, servers: readonly Address[], options: SessionOptions): Promise<Client> => {
-  // Only callbacks fail in this way, and the operator's sessions have none.
+  // The client reports only the errors of callbacks here, and the operator's sessions have none.
   const reportError = (error: unknown): never => {
     throw error
   }

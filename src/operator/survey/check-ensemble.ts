@@ -11,7 +11,10 @@ export const STATUS_TIMEOUT_MS = 5000
 const RETRIES = 3
 const RETRY_MS = 1000
 
-/** Asks again if only paths are in doubt, because the servers need a moment to test them after a start. */
+/**
+ * Surveys the ensemble, and returns the verdict. Retries if only failover paths are in doubt, because the servers need
+ * a moment to test them after a start.
+ */
 export const checkEnsemble = async (
   host: SurveyHost,
   servers: readonly Address[],

@@ -105,7 +105,10 @@ export const findMissedAdditions = (
 const votersListedBy = ({ configurations = [] }: IdentifiedServer): readonly ServerId[] =>
   configurations.flatMap(({ quorums }) => votersOf(quorums))
 
-/** Returns whether a later configuration has both as voters, and no running voter can vouch for `added` to `server`. */
+/**
+ * Returns whether `server` ignores the votes of `added`: a newer configuration has both as voters, but neither `server`
+ * nor any responding voter that it knows lists `added`.
+ */
 const hasMissedAddition = (
   server: IdentifiedServer,
   added: IdentifiedServer,
@@ -150,11 +153,14 @@ const disagreement = (
 const keyIdsOf = ({ report }: IdentifiedServer): readonly string[] =>
   report?.keys.map(({ id }) => id) ?? [PUBLIC_KEY.id]
 
-/** Returns whether a stranger can resume a new session on this server. SESS-10. */
+/** Returns whether this server accepts session passwords that any client can compute. SESS-10. */
 export const acceptsPublicPasswords = (server: IdentifiedServer): boolean =>
   server.report?.protectsNewSessions !== true && keyIdsOf(server).includes(PUBLIC_KEY.id)
 
-/** Checks that each server accepts the passwords of all others, which also holds during a rotation, and their logins. */
+/**
+ * Checks that each server accepts the session passwords of all others, as it does even during a rotation of the secret.
+ * Then checks that they have the same superuser and SASL users.
+ */
 export const compareSecrets = (servers: readonly IdentifiedServer[]): readonly Finding[] => {
   const unreported = servers.filter((server) => server.report === undefined && isZab(server))
   if (unreported.length > 0) return unreported.map(({ id }) => unknown('secrets', [id], 'the server sends no report'))
@@ -167,11 +173,11 @@ export const compareSecrets = (servers: readonly IdentifiedServer[]): readonly F
   })
 }
 
-/** A new server follows the leader before a reconfiguration adds it. That is healthy, but counts for no quorum. */
+/** Returns the role to show. A new server follows before a reconfiguration adds it, but it counts for no quorum. */
 export const roleOf = ({ id, role, configurations: [committed] = [] }: SurveyResult): string | null =>
   role === 'follower' && committed?.members.every((member) => member.id !== id) === true ? 'non-member' : (role ?? null)
 
-/** Returns what does not fit a server, including the data and the clients that it would get from the others. */
+/** Returns the limits that a server exceeds, or would with the leader's data or with a stopped server's clients. */
 export const misfitsOn = ({ report }: IdentifiedServer, servers: readonly IdentifiedServer[]): readonly Misfit[] => {
   if (report === undefined) return []
   const { capacity, misfits, problem } = report

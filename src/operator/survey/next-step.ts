@@ -32,7 +32,7 @@ type AdviceRule = (situation: Situation) => Advice | undefined
 
 // --- Servers that respond
 
-/** Starting a server could let a wrong leader overwrite the only correct copy. */
+/** Applies if histories differ. Starting a server could then let a wrong leader overwrite the only correct copy. */
 const compareData: AdviceRule = ({ servers }) => {
   const ids = idsOf(servers.filter(({ problem }) => problem?.includes(COMPARE_FIRST)))
   return ids.length === 0 ? undefined : { servers: ids, text: COMPARE_FIRST }
@@ -44,7 +44,7 @@ const stopRemoved: AdviceRule = ({ leader, servers }) => {
   return ids.length === 0 ? undefined : { servers: ids, text }
 }
 
-/** A server that is about to join has not received a replicated configuration yet. */
+/** Tells a removed server from one that is about to join, which has not received a replicated configuration yet. */
 const isRemoved = (
   { id, problem, report, configurations: [own] = [] }: IdentifiedServer,
   leader: IdentifiedServer,
@@ -73,7 +73,7 @@ const adviceIn = (findings: readonly Finding[]): Advice | undefined => {
   return { servers, text: isLocal ? `on ${serversOf(servers)}, ${remedy}` : remedy }
 }
 
-/** A server that knows its problem has better advice than one about which nothing is known. */
+/** Advises the remedy of any finding. A violation has priority, because its cause is known. */
 const followRemedy: AdviceRule = ({ findings }) =>
   adviceIn(findings.filter(({ result }) => result === 'violated')) ?? adviceIn(findings)
 
@@ -96,7 +96,10 @@ const connectPeers: AdviceRule = ({ leader, servers }) => {
 
 // --- Servers that do not respond
 
-/** Advises on the members that are silent for this reason, or on the given addresses if no server has responded. */
+/**
+ * Returns the rule for servers that have not responded for the reason `silence`. The advice names the members that
+ * should be at those addresses. If no server has responded, no ids are known, so it names the operator's addresses.
+ */
 const ifSilent =
   (silence: Silence, advise: (subject: string, situation: Situation, ids: readonly ServerId[]) => string): AdviceRule =>
   (situation) => {
@@ -111,6 +114,7 @@ const ifSilent =
 
 const NAME_CLIENT_FILE = 'set ZAB_CLIENT to ensemble/clients/admin.properties, as in docs/install.md#connect-clients'
 
+/** Applies if only the default address was asked, and nothing listens there. */
 const nameEnsemble: AdviceRule = ({ results }) =>
   results.every(({ address, silence }) => silence === 'Down' && showAddress(address) === showAddress(LOCAL_SERVER))
     ? { servers: [], text: `unless a server should run on this machine, pass an address, or ${NAME_CLIENT_FILE}` }
@@ -147,7 +151,7 @@ const startServers = ifSilent('Down', (subject, { leader, results }, ids) => {
         'If its disk is an old copy, start nothing, and follow docs/runbook.md#replace-a-disk'
 })
 
-/** A colleague may have replaced a host since the operator's client file was written. */
+/** Applies if a given address belongs to no member, as in a client file from before a host was replaced. */
 const refreshAddresses: AdviceRule = ({ leader, results }) => {
   const silent = results.filter(({ id, isGiven, role }) => isGiven && id === undefined && role === undefined)
   if (leader === undefined || silent.length === 0 || results.some(({ expectedIds }) => expectedIds.length > 0))

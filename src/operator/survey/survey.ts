@@ -38,7 +38,7 @@ export interface SurveyResult extends ServerInfo {
   readonly address: Address
   /** Whether the operator has named the address. */
   readonly isGiven: boolean
-  /** The members that should be at this address. */
+  /** The members that have not responded, and that other servers place at this address. */
   readonly expectedIds: readonly ServerId[]
 }
 
@@ -100,7 +100,7 @@ const clientAddressesOf = ({ clientAddress, host }: Member, port: number): reado
 /** Returns whether a server has stated that it runs this implementation. */
 export const isZab = ({ version }: ServerInfo): boolean => version?.includes('-zab') === true
 
-/** Begins with `srvr`, because Apache ZooKeeper logs a warning about a word that it does not know. */
+/** Collects what a server says about itself. `srvr` comes first, because Apache ZooKeeper logs unknown words. */
 const ask = async (address: Address, access: Access): Promise<ServerInfo> => {
   const summary = readSummary(await access.send(address, 'srvr'))
   if (summary.role === undefined) return summary

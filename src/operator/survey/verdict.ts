@@ -95,7 +95,10 @@ export const verdictOf = (results: readonly SurveyResult[]): Verdict => {
   return { result, servers: rows, ...outlook, overloadedByStop, protectsNewSessions, findings, drift, nextStep }
 }
 
-/** A server that is not ready may not have learned the ensemble's secret yet, or may return with other settings. */
+/**
+ * Decides whether new sessions have secret passwords. A server that is not ready may not have learned the ensemble's
+ * secret yet, or may return with other settings.
+ */
 const protectionOf = (servers: readonly IdentifiedServer[], rows: readonly Row[]): Answer => {
   const known = servers.filter(
     (server) => server.problem === undefined && (server.report !== undefined || !isZab(server)),
@@ -150,7 +153,7 @@ const showZxid = (text = ''): string | null => {
   return zxid === undefined || zxid.epoch < 0 ? null : Zxids.show(zxid)
 }
 
-/** Combines a server's own statement with its status at the leader, which is undefined if no leader reports it. */
+/** Combines what a server says about itself with its status at the leader, if a leader reports one. */
 const readinessOf = (
   result: SurveyResult | undefined,
   atLeader: string | undefined,
@@ -198,6 +201,7 @@ const withoutLeader = (leaders: readonly IdentifiedServer[], rows: readonly Row[
   return { survivesLeaderLoss: isCertain ? 'no' : 'unknown', mayStop: [], findings }
 }
 
+/** Decides whether the ensemble would survive the loss of its leader, and which servers may be stopped. */
 const withLeader = (ensemble: Ensemble): Outlook => {
   const { leader, rows, servers, systems } = ensemble
   const ready = votersThat(ensemble, ['yes'])
@@ -206,7 +210,7 @@ const withLeader = (ensemble: Ensemble): Outlook => {
     id === leader.id
       ? survivesLeaderLoss === 'yes'
       : ready.includes(leader.id) && hasQuorum(ensemble, without(ready, id))
-  // One or two voters promise no failover.
+  // With one or two voters, no failover is expected, so its absence is no finding.
   const others = rows.flatMap(({ id }) =>
     id !== null && id !== leader.id && systems.some((one) => isVoter(one, id)) ? [id] : [],
   )
@@ -268,7 +272,7 @@ const pathOf = (servers: readonly IdentifiedServer[], one: ServerId, other: Serv
 const REPAIR_PATH =
   'check the firewall, host names and certificates before you stop any server. See docs/operate.md#failover-paths'
 
-/** Omits the paths to a server that does not respond at all, because that server has a finding of its own. */
+/** Returns the broken failover paths. It omits those to a silent server, which has a finding of its own. */
 const brokenPaths = (servers: readonly IdentifiedServer[], rows: readonly Row[]): readonly Finding[] =>
   servers.flatMap(({ id, report }) =>
     (report?.paths ?? []).flatMap(({ to, problem }) =>

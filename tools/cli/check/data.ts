@@ -12,7 +12,6 @@ import { listOf, serversOf, withExample } from '../command.js'
 import type { DataFlags } from './check-data.js'
 import { withReportOptions } from './publish.js'
 
-/** Registers `zab check data`. */
 export const addCheckData: AddCommand = (check, finish) => {
   const command = check
     .command('data')

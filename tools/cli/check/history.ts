@@ -17,7 +17,6 @@ interface Flags extends ReportFlags {
   readonly maxMoves: number
 }
 
-/** Registers `zab check history`. */
 export const addCheckHistory: AddCommand = (check, finish) => {
   const command = check
     .command('history')

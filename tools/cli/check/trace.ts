@@ -10,7 +10,6 @@ import { publish, verdictOfTask, withReportOptions } from './publish.js'
 import { problemOf } from '../../../src/host/runtime/problem.js'
 import { openTrace } from '../../../oracle/runners/files.js'
 
-/** Registers `zab check trace`. */
 export const addCheckTrace: AddCommand = (check, finish) => {
   const command = check
     .command('trace')

@@ -1,4 +1,4 @@
-/** Reads the clauses and invariants of the specification. A *clause* is a numbered rule, such as SYNC-4. */
+/** Reads the clauses and invariants of the specification. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Invariant } from '../../../spec/clauses/invariants.js'
 import { parseInvariants } from '../../../spec/clauses/invariants.js'

@@ -105,7 +105,7 @@ const loadTls = async (
     return left({ ...read.left, key, remedy })
   }
   const { allowPartialTrustChain, ca = [], cert = '', ciphers, crl, key = '', maxVersion, minVersion } = read.right
-  // The client trusts every certificate that it gets, but PKCS#12 may also hold the untrusted chain of a key.
+  // The client trusts every certificate in `tlsCa`, but a PKCS#12 store may also hold the untrusted chain of a key.
   const trusted = (allowPartialTrustChain ?? crl) ? ca : ca.filter((pem) => isRoot(new X509Certificate(pem)))
   return right({
     ...(trustStore && { tlsCa: trusted.join('') }),

@@ -21,7 +21,6 @@ interface DumpFlags {
 const NOT_EXPORTED =
   'A dump omits quotas, versions and sequence counters. Container and TTL nodes become persistent nodes.'
 
-/** Registers `zab cli dump`. */
 export const addDump: AddTransfer = (cli, targetOf, finish) => {
   const command = cli
     .command('dump')

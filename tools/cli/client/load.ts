@@ -25,7 +25,6 @@ interface LoadFlags {
   readonly json?: true
 }
 
-/** Registers `zab cli load`. */
 export const addLoad: AddTransfer = (cli, targetOf, finish) => {
   const command = cli
     .command('load')

@@ -57,7 +57,6 @@ interface Flags extends AccessFlags {
 
 const MAX_KEPT = 10_000
 
-/** Registers `zab backup`. */
 export const addBackup: AddCommand = (program, finish) => {
   const keep = new Option(
     '--keep <number>',
@@ -98,7 +97,10 @@ const saveOne = async (argument: string, flags: Flags): Promise<number> => {
   return run(flags, out, work, (backup) => describeSaved(out, backup))
 }
 
-/** Only a zoo.cfg tells where to ask a server that takes no lock. */
+/**
+ * Returns the source for local files. It asks the owner of their lock whether the server is ready. Apache ZooKeeper
+ * takes no lock, so it is asked at its client port, which only a zoo.cfg reveals.
+ */
 const localSource = (location: Location, allowsIncomplete: boolean): Source => {
   const settings = location.settings === undefined || isLeft(location.settings) ? undefined : location.settings.right
   const listening = settings?.clientAddress ?? settings?.secureClientAddress

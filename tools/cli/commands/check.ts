@@ -12,7 +12,6 @@ import type { AddCommand } from '../command.js'
 
 const kinds: readonly AddCommand[] = [addCheckHistory, addCheckData, addCheckTrace]
 
-/** Registers `zab check`. */
 export const addCheck: AddCommand = (program, finish) => {
   // This passes all arguments of `check` to its `parseOptions`.
   program.enablePositionalOptions()

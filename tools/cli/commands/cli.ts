@@ -30,7 +30,6 @@ interface CliFlags extends AccessFlags, ClientFileFlags {
 
 const MIN_SESSION_TIMEOUT_MS = 1000
 
-/** Registers `zab cli`. */
 export const addCli: AddCommand = (program, finish) => {
   // Flags after the connect string belong to the shell command.
   program.enablePositionalOptions()
@@ -118,7 +117,7 @@ const runShell = async (first: string | undefined, rest: readonly string[], flag
   const words = isCommand ? [first, ...rest] : rest
   if (words[0]?.startsWith('--') === true)
     return reportUsageError(`${words[0]} is not a command. Put options before the connect string`)
-  // Node replaces the invalid bytes of an argument in silence.
+  // Node silently replaces the invalid bytes of an argument with U+FFFD.
   if (words.some((word) => word.includes('\ufffd')))
     return reportUsageError('an argument is not valid UTF-8. Use a UTF-8 locale, or pass the command on standard input')
   const settings: ShellSettings = {

@@ -24,7 +24,6 @@ const WITH_SERVER = 'Options with --server:'
 
 const SERVER_BUDGET_MS = 180_000
 
-/** Registers `zab conform`. */
 export const addConform: AddCommand = (program, finish) => {
   const command = program
     .command('conform')

@@ -7,7 +7,6 @@ import { reportUsageError } from '../output.js'
 const PORT = 8765
 const MAX_PORT = 65_535
 
-/** Registers `zab explain`. */
 export const addExplain: AddCommand = (program, finish) => {
   const command = program
     .command('explain')

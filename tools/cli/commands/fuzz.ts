@@ -34,7 +34,6 @@ const SERVER_OPTIONS = ['observers', 'clients', 'bug', 'coverage', 'jobs']
 /** The options that whole servers do not have. Each implies `--level world`. */
 const WORLD_OPTIONS = ['clients', 'bug', 'node']
 
-/** Registers `zab fuzz`. */
 export const addFuzz: AddCommand = (program, finish) => {
   const command = program
     .command('fuzz')

@@ -12,7 +12,6 @@ interface Flags extends Omit<InitOptions, 'out' | 'isForSystemd'> {
   readonly json: boolean
 }
 
-/** Registers `zab init`. */
 export const addInit: AddCommand = (program, finish) => {
   const command = program
     .command('init')

@@ -18,7 +18,6 @@ interface AddFlags extends MemberFlags {
   readonly replace?: ServerId
 }
 
-/** Registers `zab member`. */
 export const addMember: AddCommand = (program, finish) => {
   const member = program
     .command('member')

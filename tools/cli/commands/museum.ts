@@ -9,7 +9,6 @@ import type { AddCommand } from '../command.js'
 import { integerBetween, maintainerOption, withExample } from '../command.js'
 import type { Flags } from '../museum/museum.js'
 
-/** Registers `zab museum`. */
 export const addMuseum: AddCommand = (program, finish) => {
   const command = program
     .command('museum')

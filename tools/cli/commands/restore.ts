@@ -30,7 +30,6 @@ interface Flags extends JsonFlag, RestoreOptions {
   readonly fromEnv?: true
 }
 
-/** Registers `zab restore`. */
 export const addRestore: AddCommand = (program, finish) => {
   const command = program
     .command('restore')

@@ -28,7 +28,6 @@ Run the command after --, and exit with its exit code. Its environment has:
 If the command fails or is stopped, print a diagnosis, the requests and faults.
 Without a command, serve until Ctrl-C.`
 
-/** Registers `zab sandbox`. */
 export const addSandbox: AddCommand = (program, finish) => {
   const command = program
     .command('sandbox')

@@ -28,7 +28,6 @@ const withExitCodes = (command: Command): Command => {
   return command.addHelpText('after', `\nExit codes:\n${lines.join('\n')}`)
 }
 
-/** Registers `zab server`. */
 export const addServer: AddCommand = (program, finish) => {
   const command = program
     .command('server')

@@ -17,7 +17,6 @@ interface Flags {
 /** Each server is a process with connections to all others, so a larger ensemble would overload a laptop. */
 const MAX_SERVERS = 31
 
-/** Registers `zab start`. */
 export const addStart: AddCommand = (program, finish) => {
   const command = program
     .command('start')

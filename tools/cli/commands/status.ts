@@ -35,7 +35,6 @@ interface ServerResult {
   readonly text: string
 }
 
-/** Registers `zab status`. */
 export const addStatus: AddCommand = (program, finish) => {
   const command = program
     .command('status')

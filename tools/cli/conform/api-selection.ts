@@ -62,6 +62,7 @@ const isValid = (text: string): boolean => matching(text).length + featuresIn(te
 /** Splits `a,b`. A name may contain a comma, so a text that matches as a whole is no list. */
 const splitList = (text: string): readonly string[] => (isValid(text) ? [text] : text.split(/(?<!^),\b/))
 
+/** Returns the report's entries for omitted names: one for all scenarios, and one for the concurrent clients. */
 const notCheckedOf = (names: readonly string[], why: string): readonly NotChecked[] => {
   const scenarios = names.filter((name) => name !== CLIENTS)
   return [

@@ -142,9 +142,12 @@ const createDirectory = (directory: string | undefined): string | undefined => {
 }
 
 /**
- * Returns a command that repeats a difference: its first scenario, or all suspects of an outage. The generated programs
- * and the concurrent clients avoid what earlier phases have found, so they run alone only if that is nothing. In all
- * other cases, such as a difference in the probe, the command repeats the selection of this run.
+ * Returns a command that reproduces a difference. It normally selects the first scenario that showed it, or all
+ * possible causes of an unattributed crash or hang.
+ *
+ * The generated programs and the concurrent clients avoid operations in which earlier phases have found differences, so
+ * they run alone only if there were none. Otherwise, and for a difference in the probe of supported operations, the
+ * command repeats the selection of this run.
  */
 const rerunOf = ({ id, scenarios }: Difference, run: ApiRun, subject: string, flags: ApiTestFlags): string => {
   const { seed, cases, budget, tlsCaFile, tlsKeyFile } = flags

@@ -1,8 +1,8 @@
 /**
  * Replays a scenario and collects the facts for its failure report.
  *
- * A *scenario* is a simulator configuration with a schedule of commands. A *clause* is a numbered rule of the
- * specification. The *fingerprint* identifies a run, so that a replay can detect divergence.
+ * A *scenario* is a simulator configuration with a schedule of commands. The *fingerprint* identifies a run, so that a
+ * replay can detect divergence.
  */
 import type { Stage } from '../../../simulation/schedules/stages.js'
 import type { FuzzTarget } from '../../../simulation/fuzzing/execute.js'
@@ -56,7 +56,8 @@ const NO_RULES = { check: undefined, clauses: [], broken: [], suspects: [], code
 
 /**
  * Looks up the failed check, its clauses and their files. A clause is known to be broken only if an injected bug
- * `breaks` it, or if it is the failed check. Otherwise the report has only suspects.
+ * `breaks` it, or if it is the failed check. Otherwise the report lists only the clauses that may be broken, as
+ * `suspects`.
  */
 const rulesOf = (
   violation: Violation | undefined,
@@ -112,6 +113,7 @@ export const hostFailureOf = ({ schedule, violation, report }: HostRun, shrinkin
   ...rulesOf(violation, {}),
 })
 
+/** Returns the parts of a report that do not depend on what was tested. */
 const factsOf = (account: RunReport, scenario: Replayable, shrinking: Shrinking | undefined) => ({
   account,
   token: packToken({ ...scenario, fingerprint: account.fingerprint }),

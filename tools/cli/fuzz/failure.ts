@@ -2,7 +2,7 @@
  * Formats the report of a violation: its cause, the related clauses and their files, the schedule, the trace and the
  * settings.
  *
- * A *clause* is a numbered rule of the specification. The `account` of a failure is the simulator's report of the run.
+ * The `account` of a failure is the simulator's report of the run.
  */
 import type { Stage } from '../../../simulation/schedules/stages.js'
 import type { HostSchedule } from '../../../simulation/host/schedule/schedule.js'
@@ -25,6 +25,7 @@ import type { ClauseId } from '../../../src/core/clause.js'
 import { zabCommand } from '../invocation.js'
 import { pluralize } from '../../../src/text/quantities.js'
 
+/** The data for the report of one run. Despite the name, a replay that holds has one too, without a violation. */
 export interface Failure extends Shrinking {
   readonly account: RunReport
   /** The injected museum bug, if any. */
@@ -97,7 +98,7 @@ export const shortenEvidence = (evidence: readonly string[]): readonly string[] 
   return omitted > 1 ? lines.toSpliced(EVIDENCE_END_LINES, omitted, `… ${omitted} lines omitted …`) : lines
 }
 
-/** The trace of nodes has every step that is no repetition. A run that has exceeded its limits is too long for that. */
+/** Returns the steps to print. With `--node`, these are all but repetitions, unless the run has exceeded its limits. */
 const traceOf = ({ violation, summary, items, trace }: RunReport): string =>
   trace === undefined || violation?.clause === 'UNKNOWN' ? summary : numberItems(items, new Set(trace.items))
 
@@ -221,7 +222,7 @@ const NODE_TRACE_LEGEND =
   'Each step is "event → actions", and #3 is the third record on a disk. Repeated steps are omitted. ' +
   'A message to the sender itself arrives at once, and has a step only if it causes an action.'
 
-/** A bug can break an invariant from afar, for example by electing a leader that lacks a commit. */
+/** A bug in another clause can break an invariant too, for example by electing a leader that lacks a commit. */
 const CAUSE_NOTE = 'Start there, although the cause may be elsewhere'
 
 const SHRINKING_NOTE =

@@ -37,7 +37,7 @@ export const shardOf = (text: string): Shard => {
   return { index, count }
 }
 
-/** Parses the name of a stage. `4` means its last checkpoint. Throws an InvalidArgumentError for other text. */
+/** Parses the name of a stage. `4` means its last part, 4e. Throws an InvalidArgumentError for other text. */
 export const stageOf = (text: string): Stage => {
   const stage = text === '4' ? STAGE.isolatedLeader : stageNames.find((name) => name === text)
   if (stage === undefined) throw new InvalidArgumentError(`Choose from ${stageNames.join(', ')}.`)

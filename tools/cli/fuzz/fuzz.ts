@@ -90,7 +90,7 @@ const fuzzNodes = async (node: string, flags: FuzzFlags, signal: AbortSignal): P
     const execute = (schedule: Schedule, isOver: () => boolean) => runNodes(nodes, stage, schedule, isOver)
     return searchAndReport({ ...flags, cases }, signal, campaign, async (failed, host) => {
       if (failed.violation?.clause === 'UNKNOWN') return nodeFailureOf({ ...flags, node }, failed)
-      // Without its pauses, a checkpoint's schedule could need a rule that the course has not taught yet.
+      // Stage 4 is not shrunk, because a schedule without its pauses could need a rule that a later part teaches.
       const { simplest, shrinking } = isCheckpoint(stage)
         ? { simplest: failed, shrinking: undefined }
         : await shrinkNodeFailure(execute, failed, flags.shrink, host)

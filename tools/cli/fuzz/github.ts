@@ -1,8 +1,4 @@
-/**
- * Formats fuzzing results as a GitHub Actions job summary.
- *
- * A *probe* is a named situation that the fuzzer should reach.
- */
+/** Formats fuzzing results as a GitHub Actions job summary. */
 import { codeBlock } from '../../../simulation/reports/github.js'
 import type { Failure } from './failure.js'
 import { violatedIdOf, renderFailure, replayCommandOf } from './failure.js'

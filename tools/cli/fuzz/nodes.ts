@@ -1,4 +1,4 @@
-/** Prepares the external implementation that `--node` selects. */
+/** Prepares the external implementation that `--node` selects. Its servers are called *nodes* (docs/node.md). */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { AnyFault, FaultName } from '../../../simulation/world/faults.js'
@@ -36,13 +36,17 @@ export const withNodes = async (
   }
 }
 
-/** Narrows `all` and each group to the faults that apply to nodes. Returns Left for any other fault. */
+/**
+ * Returns the faults of `--faults` that nodes support, or Left if the user has named another. The parser has already
+ * expanded `all` and the groups. So an unsupported fault is dropped if it may come from one: a group that is wholly
+ * selected, and that also has a supported fault.
+ */
 export const nodeFaultsOf = (faults: readonly AnyFault[]): Either<string, readonly FaultName[]> => {
   const applies = (name: AnyFault): boolean => nodeFaults.some((other) => other === name)
-  const narrowed = [...faultsByWord.values()]
+  const inSelectedGroups = [...faultsByWord.values()]
     .filter((group) => group.some(applies) && group.every((name) => faults.includes(name)))
     .flat()
-  const rejected = faults.find((name) => !applies(name) && !narrowed.includes(name))
+  const rejected = faults.find((name) => !applies(name) && !inSelectedGroups.includes(name))
   return rejected === undefined
     ? right(faultNames.filter((name) => applies(name) && faults.includes(name)))
     : left(`--faults: ${rejected} does not apply to --node. Choose from ${nodeFaults.join(', ')}`)

@@ -40,7 +40,7 @@ const parseSchedules = (
       ),
     )
   const excess = others[MAX_SCHEDULES - 1]
-  // Any other long file has a better error for its first line.
+  // If the first entry is invalid too, the file is probably something else, and that entry's error says more.
   if (excess !== undefined && isRight(parse(first)))
     return left(`${placeOf(excess.line)}a file may have at most ${MAX_SCHEDULES} schedules. Split it`)
   return traverseReadonlyNonEmptyArrayWithIndex((_, entry: Entry) => parse(entry))([first, ...others])

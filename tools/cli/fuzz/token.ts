@@ -19,9 +19,9 @@ export const packToken = (scenario: Replayable): string => {
   return PREFIX + deflateRawSync(json, { level: 9 }).toString('base64url')
 }
 
-/** Decodes a replay token or its plain JSON form. Returns Left for invalid input. The reader of JSON names a comment or a fence. */
+/** Decodes a replay token or its plain JSON form. Returns Left for invalid input. */
 export const unpackToken = (text: string): Either<string, Replayable> => {
-  // Such a text may be a schedule or a token with a remark before it, or any other file.
+  // The text starts with a comment or a Markdown fence. The JSON parser's error says which.
   if (/^(?:[#`]|\/[/*])/.test(text))
     return mapLeft((why: string) => notAToken(`it lacks the prefix "${PREFIX}", and ${why}`))(parse(text))
   return pipe(/^[{[]/.test(text) ? right(text) : inflate(text), chain(parse), mapLeft(notAToken))

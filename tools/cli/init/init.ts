@@ -83,7 +83,7 @@ export const init = async (options: InitOptions): Promise<OrRefusal<InitReport>>
 const reported = async (task: Promise<OrRefusal<Written>>, report: (written: Written) => InitReport) =>
   map((written: Written): InitReport => ({ ...report(written), notes: written.notes }))(await task)
 
-/** The servers get the settings of `zab start`. */
+/** Writes an ensemble for `--insecure-loopback`, with the settings of `zab start`. */
 const createPlaintext = async (specs: readonly ServerSpec[], layout: Layout): Promise<OrRefusal<InitReport>> => {
   const remote = specs.find(({ host }) => !isLoopbackHost(host))
   if (remote !== undefined)
@@ -116,7 +116,7 @@ const findServing = async (ensemble: ExistingEnsemble): Promise<ServerId | undef
   return reports.right.find(({ problem }) => problem === undefined)?.id
 }
 
-/** A renewal repairs the admin's files, so it continues without them. */
+/** Returns the live members. Damaged admin files count as no response, because a renewal repairs them. */
 const findLive = async (ensemble: ExistingEnsemble): Promise<LiveMembers | undefined> => {
   const reports = await askServers(ensemble)
   const live = isLeft(reports) ? undefined : liveEnsembleOf(reports.right)

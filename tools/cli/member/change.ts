@@ -39,7 +39,7 @@ export const runChange = async (change: Change, flags: MemberFlags): Promise<num
   return EXIT.held
 }
 
-/** The directory of `zab init` is the one around the admin's client file. */
+/** Finds the init directory and the credentials through the admin's client file, which lies in its folder `clients`. */
 const commandOf = (change: Change, flags: MemberFlags): Either<string, MemberCommand> => {
   const { clientFile, tlsKey } = flags
   const remedy = `Set ZAB_CLIENT to ${FILES.adminClient} in the directory that zab init wrote`

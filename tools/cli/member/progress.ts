@@ -103,7 +103,10 @@ const describeSameName = (old: Member): string =>
   `warning: the new host has the name of ${nameOf(old)}, which must therefore leave first. The ensemble then lacks a voter ` +
   'until you have installed the new host. To avoid that, press Ctrl-C now, and choose a new name'
 
-/** Only the directory that has issued a server's id says to install it, because that id may already have run. */
+/**
+ * Says how to install the new server. If another copy of the directory has added it, it says to start over instead,
+ * because a host may already have run with that id.
+ */
 const showInstructions = (newcomer: Member, directory: ExistingEnsemble): string => {
   const { id } = newcomer
   const server = serverIn(directory, id)

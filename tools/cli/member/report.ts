@@ -38,7 +38,10 @@ export const reportChanged = (change: Change, { directory, live, missed }: Chang
   return { text, facts, warning: change.kind === 'Refresh' ? undefined : checkTolerance(members) }
 }
 
-/** Under systemd, all servers have the same paths, and a mistyped or reused name may lead to another server. */
+/**
+ * Says how to erase a removed server. Under systemd, the operator must first check its id, because all servers have the
+ * same paths, and a mistyped or reused host name may lead to another one.
+ */
 const describeRetirement = ({ home, member }: KnownServer, { isForSystemd }: ExistingEnsemble): string => {
   const { configuration, dataDir } = hostPathsOf({ isForSystemd, out: home }, member.id)
   const stop = isForSystemd

@@ -1,8 +1,4 @@
-/**
- * Implements `zab museum`. This module is loaded on demand, because servers do not need it.
- *
- * The *museum* is a catalogue of known bugs that can be injected.
- */
+/** Implements `zab museum`. This module is loaded on demand, because servers do not need it. */
 import { existsSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'

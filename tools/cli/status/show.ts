@@ -40,6 +40,7 @@ export const showVerdict = ({
     ...(nextStep === null ? [] : ['', `Next step: ${nextStep.text}`]),
   ])
 
+/** Lists the servers that may be stopped, and says which of those stops would overload another server. */
 const showStops = (mayStop: Verdict['mayStop'], overloaded: Verdict['overloadedByStop']): string => {
   if (mayStop.length === 0) return 'none'
   const costly = mayStop.filter((id) => overloaded.some((other) => other !== id))

@@ -65,8 +65,8 @@ export const usesSystemdPaths = (folder: Folder): boolean =>
   configurationDirectoryOf(folder) === SYSTEMD_PATHS.configuration
 
 /**
- * Takes the members and the ensemble id of these folders into the roster, if all of its members' folders have changed.
- * Otherwise, one of them may be an old copy, and only a folder with an unknown id counts, as a candidate.
+ * Takes the members and the ensemble id of the edited `folders` into the roster, provided that the folders of all
+ * members are among them. Otherwise, an edited one may be an old copy, so it only adds unknown ids as candidates.
  */
 export const withLinesOf = (
   ensemble: ExistingEnsemble,
@@ -107,7 +107,7 @@ export const withLinesOf = (
   }
 }
 
-/** A known server keeps its addresses, and an unknown one gets those in its own folder. */
+/** Records a server's role and standing. Its addresses come from the roster, or else its folder, or else `line`. */
 const withLine = (ensemble: ExistingEnsemble, line: Member, standing: Standing, folders: readonly Folder[]) => {
   const folder = folders.find(({ own }) => own.id === line.id)
   const known = serverIn(ensemble, line.id)
@@ -116,7 +116,7 @@ const withLine = (ensemble: ExistingEnsemble, line: Member, standing: Standing, 
   return withServers(ensemble, [{ ...server, member: { ...server.member, role: line.role }, standing, isProven }])
 }
 
-/** Such a server has received its folder, but may never have joined the other voters that it lists. */
+/** Returns whether a server lists other voters, but no other folder lists it. It may then never have joined. */
 const isListedByItselfAlone = (id: ServerId, contents: Contents): boolean => {
   const listIn = (folder: ServerId) => membersIn(textIn(contents, serverFileOf(folder, 'zooCfg')) ?? '')
   const others = folderIdsIn(contents).flatMap((other) => (other === id ? [] : (listIn(other) ?? [])))
@@ -124,6 +124,7 @@ const isListedByItselfAlone = (id: ServerId, contents: Contents): boolean => {
   return hasOtherVoters === true && others.length > 0 && others.every((list) => memberOf(list, id) === undefined)
 }
 
+/** Returns the roster's entry for a server that is known only from its folder. */
 const candidateFrom = (folder: Folder, ensemble: ExistingEnsemble): KnownServer => {
   const { own, settings } = folder
   const place = configurationDirectoryOf(folder)

@@ -68,6 +68,7 @@ export const migrate = (contents: Contents, stored: OldRecorded | undefined): Or
 const hasOldestHeader = ({ text }: Folder): boolean =>
   isGeneratedZooCfg(text) && !text.replaceAll('\r', '').includes(GENERATED_HEADER)
 
+/** Returns the roster, updated from the folders whose server lines release 0.2.0 has not seen yet. */
 const editedEnsemble = (
   stored: OldRecorded | undefined,
   folders: readonly Folder[],
@@ -100,7 +101,7 @@ const editedEnsemble = (
   }))(lastIdIn(contents))
 }
 
-/** Covers the keys of the roster, and the comments about removed servers. */
+/** Returns release 0.2.0's checksum of a zoo.cfg's roster lines, which include the comments about removed servers. */
 const checksumOfLines = (text: string): string => {
   const listed = [...valuesIn(text)].filter(([key]) => isRosterKey(key))
   return checksumOfValues(
@@ -120,8 +121,8 @@ const lastIdIn = (contents: Contents): OrRefusal<ServerId> => {
 
 /**
  * All servers have one trust store. It gains each block that was added to any folder, and loses one only if it was
- * deleted from all folders, so that an old copy of a folder cannot undo a revocation. It always has the present CA.
- * A folder without an edit changes nothing, because the source may be a colleague's later one.
+ * deleted from all folders, so that an old copy of a folder cannot undo a revocation. It always has the present CA. A
+ * folder without an edit changes nothing, because the source may come from a newer copy of the directory.
  */
 const editedTrust = (ensemble: ExistingEnsemble, seen: readonly string[], contents: Contents): readonly string[] => {
   const stored = trustIn(contents, FILES.trustStore)

@@ -24,7 +24,10 @@ import {
 import { checksumOf } from '../stamp.js'
 import { OLD_STAMP } from '../zoo-cfg.js'
 
-/** Returns the checksums that release 0.2.0 has written for a zoo.cfg's settings, its other lines and its trust store. */
+/**
+ * Parses the stamp that release 0.2.0 wrote into a zoo.cfg: the checksums of its settings, its roster lines and its
+ * trust store. The first counts only if the second is present too.
+ */
 export const oldStampIn = (text: string) => {
   const line = text.split(/[\r\n]/).findLast((each) => each.startsWith(OLD_STAMP))
   const [settings, roster, trust] = line?.slice(OLD_STAMP.length).trim().split(' ') ?? []
@@ -79,7 +82,7 @@ export const editedSettings = (
   return right(edited.length === 0 ? read.right : withTargets(read.right, [...edited, ...unedited], ensemble))
 }
 
-/** With edits on both sides, a difference does not show which value is the new one. */
+/** Refuses if both a zoo.cfg and settings.cfg have changed, because it is then unknown which value is the new one. */
 const refuseClash = ({ out }: Contents, { server, values }: Target, derived: Values): OrRefusal<never> =>
   refuse(
     'unusable',
@@ -95,8 +98,8 @@ interface Target {
 }
 
 /**
- * Returns settings for which `serverValuesOf` fulfils each wish. A value that all wishing members share becomes the
- * common one, so that a new server gets it too, unless it is one of a server's own paths and ports.
+ * Returns settings from which `serverValuesOf` derives each target's values. A value that all members among them share
+ * becomes the common one, so that a new server gets it too, unless it is one of a server's own paths and ports.
  */
 const withTargets = (settings: Values, targets: readonly Target[], roster: Roster): Values => {
   const [first, ...others] = targets.filter(({ server }) => server.standing === 'member')
@@ -106,6 +109,7 @@ const withTargets = (settings: Values, targets: readonly Target[], roster: Roste
   return valuesOf([...common, ...targets.flatMap((target) => ownLinesOf(common, target, roster))])
 }
 
+/** Returns the values that all these servers need, and that the common settings do not give them yet. */
 const sharedChangesOf = (
   settings: Values,
   first: Target,
@@ -118,6 +122,7 @@ const sharedChangesOf = (
     .map((key) => [key, first.values.get(key)])
 }
 
+/** Returns the `server.N.` lines that a server needs on top of the common settings. */
 const ownLinesOf = (common: Values, { server, values }: Target, roster: Roster): readonly Entry[] => {
   const keys = differingKeys(values, defaultValuesOf(common, server, roster))
   return [...linesFor(common, server, new Map(keys.map((key) => [key, values.get(key)])))]

@@ -48,7 +48,6 @@ const PAGE_HEADERS = {
   'Referrer-Policy': 'no-referrer',
 }
 
-/** Returns an HTML response. */
 const page = (body: string): HttpResponse => ({
   status: 200,
   type: 'text/html; charset=utf-8',

@@ -50,7 +50,7 @@ export const openHttpPorts = async (context: HttpPortsContext): Promise<HttpPort
   }
 }
 
-/** The port may differ from the configured one, which can be 0. */
+/** Returns the address of the status page. It takes the bound port, because the configured one can be 0. */
 const statusAddressOf = (settings: AdminServerSettings, { port }: HttpPort): HttpPorts['statusAddress'] => ({
   scheme: settings.maySpeakPlaintext ? 'http' : 'https',
   host: settings.address.host,
