@@ -76,8 +76,8 @@ const place = (fault: Fault, { after, ...phase }: Position): Fault => ({
   after: isMessageFault(fault) || isProcessFault(fault) ? after : after + 1,
 })
 
-/** Returns the arbitraries. `fc` is the module of the fast-check 4 or 5 that runs the test. */
-export const arbitraries = (fc: Omit<typeof FastCheck, 'default'>): Arbitraries => {
+/** Returns the arbitraries. `fc` is the module of the fast-check that runs the test. */
+export const arbitraries = (fc: typeof FastCheck): Arbitraries => {
   const below = (scales: Scales): Arbitrary<number> =>
     fc.oneof({ withCrossShrink: true }, ...scales.map((scale) => fc.nat(scale - 1)))
   const from1To = (scales: Scales): Arbitrary<number> => below(scales).map((value) => value + 1)

@@ -1,7 +1,7 @@
 /** Compiles the TypeScript samples of the docs against the packed package, and runs the tutorial of docs/testing.md. */
 import type { SpawnSyncReturns } from 'node:child_process'
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import * as t from 'io-ts'
 import ts from 'typescript'
@@ -19,7 +19,6 @@ import { startStandalone } from '../support/standalone.js'
 
 /** Only this file needs these packages, so they are not in the lockfile. */
 const PACKAGES = [
-  'fast-check-4@npm:fast-check@4.10.2',
   'jest@30.5.2',
   '@babel/plugin-transform-modules-commonjs@7.29.17',
   '@types/node-zookeeper-client@1.1.0',
@@ -116,24 +115,12 @@ describe('the test in the README', () => {
   const program = samplesIn('README.md', 'ts').find(isProgram)?.code ?? expect.unreachable()
   const report = samplesIn('README.md', 'text').find(({ code }) => code.includes('FAULT'))?.code ?? expect.unreachable()
   const linesOf = (text: string): readonly string[] => text.match(/\S.*/g) ?? []
-  const expectReport = (file: string): void => {
-    const { stderr } = runNode(file)
-    const shown = linesOf(stderr).filter((line) => linesOf(report).includes(line))
-    expect(shown, stderr).toEqual(linesOf(report))
-  }
 
   it('fails with the report that the README shows', () => {
     save('readme.js', program)
-    expectReport('readme.js')
-  })
-
-  it('compiles and gives the same report with fast-check 4', () => {
-    const modules = join(project, 'v4/node_modules')
-    cpSync(join(project, 'node_modules/zab'), join(modules, 'zab'), { recursive: true })
-    symlinkSync(join(packed.folder, 'node_modules/fast-check-4'), join(modules, 'fast-check'))
-    save('v4/readme.ts', program.replace('* as fc', 'fc').replace('fc.property', 'fc.asyncProperty'))
-    expect(compile('v4')).toMatchObject({ status: 0, stdout: '' })
-    expectReport('v4/readme.ts')
+    const { stderr } = runNode('readme.js')
+    const shown = linesOf(stderr).filter((line) => linesOf(report).includes(line))
+    expect(shown, stderr).toEqual(linesOf(report))
   })
 })
 
