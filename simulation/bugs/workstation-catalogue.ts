@@ -51,11 +51,11 @@ const omitsAutocreate = filesWith('zoo.cfg', ({ write }) => ({
     ),
 }))
 
-/** Returns a `dial` on which the servers' reports lack a field, because its name is changed on arrival. */
-export const hidingField =
-  (dial: Dial, name: string): Dial =>
+/** Edits the plaintext that arrives on each connection, such as a report. `edit` must keep the length of its text. */
+export const editingInput =
+  (dial: Dial, edit: (text: string) => string): Dial =>
   (...target) =>
-    dial(...target).on('data', (chunk: Buffer) => chunk.includes(name) && chunk.write('_', chunk.indexOf(name)))
+    dial(...target).on('data', (chunk: Buffer) => chunk.write(edit(chunk.toString('latin1')), 'latin1'))
 
 /** Neither the directory nor a report shows the command a removed server. */
 const forgetsRemovedIds: Partial<Procedures> = {
@@ -65,9 +65,11 @@ const forgetsRemovedIds: Partial<Procedures> = {
       return path.endsWith('roster.json') ? edited(bytes, withoutRemoved) : bytes
     }
     const files = { ...host.files, readFile }
-    return PROCEDURES.changeMembers({ ...host, files, dial: hidingField(host.dial, 'lastId') }, ...rest)
+    return PROCEDURES.changeMembers({ ...host, files, dial: editingInput(host.dial, withoutLastId) }, ...rest)
   },
 }
+
+const withoutLastId = (report: string): string => report.replace(/(?<="lastId":)\d+/, (id) => '0'.padEnd(id.length))
 
 const withoutRemoved = (roster: string): string =>
   JSON.stringify(JSON.parse(roster), (key, value: unknown) => {

@@ -115,7 +115,7 @@ const referToLeader = ({ own, state: { service }, statusAddressOf }: AdminView):
     case 'Local':
       return `${intro} Its page is at ${escape(page.url)}, but only on the machine ${escape(leader.host)}. To admit other hosts, set admin.serverAddress there.`
     case 'Unannounced':
-      return `${intro} It has announced no status page to this server. Its admin server may be off, or it may run Apache ZooKeeper or release 0.1.0.`
+      return `${intro} It has announced no status page to this server. Its admin server may be off, or it may run Apache ZooKeeper.`
   }
 }
 

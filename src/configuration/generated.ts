@@ -15,7 +15,8 @@ export const isGeneratedZooCfg = (text: string): boolean =>
 
 /**
  * The timeouts that `zab start` and `zab init` write to zoo.cfg. A follower abandons a silent leader after 1.5 s, and a
- * leader waits 5 s for a follower. The minimum keeps one holder per lock even under a leader of 0.1.0 (SESS-7).
+ * leader waits 5 s for a follower. The minimum rules out short sessions (SESS-7), which would expire sooner. It also
+ * keeps one holder per lock under an Apache ZooKeeper leader, which does not wait for our leases.
  */
 export const GENERATED_TIMING = {
   tickTime: 500,

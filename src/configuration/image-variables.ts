@@ -164,8 +164,8 @@ interface Line {
 }
 
 /**
- * Returns limits that rule out short session timeouts, unless they would contradict a line of the user. During an
- * upgrade or a rollback, a leader of 0.1.0 would expire a short session before its client notices (SESS-7).
+ * Returns limits that rule out short session timeouts, unless they would contradict a line of the user. During a
+ * migration, an Apache ZooKeeper leader would expire a short session before its client notices (SESS-7).
  */
 const longSessionLimitsOf = (settings: Settings, userKeys: readonly string[]): readonly Entry[] => {
   if (userKeys.includes('minSessionTimeout')) return []

@@ -14,5 +14,5 @@ export type LockOwner =
   | { readonly kind: 'None' }
   | { readonly kind: 'Ready' }
   | { readonly kind: 'NotReady'; readonly reason: string }
-  /** The lock cannot be examined, or its owner does not say whether it is ready. */
+  /** The lock cannot be examined. */
   | { readonly kind: 'Unknown'; readonly reason: string }

@@ -93,7 +93,7 @@ export const withMark = (id: SessionId, isMarked: boolean): SessionId => {
   return hasMark(id) ? id ^ MARK_BITS : id
 }
 
-/** Returns the id that a report gives a key. Every release knows `public`, whose passwords the automatic key accepts. */
+/** Returns the id that a report gives a key. As in 0.2.0, the automatic key counts as `public`, whose passwords it accepts. */
 export const reportedIdOf = (key: SessionKey): string => (key === AUTOMATIC_KEY ? PUBLIC_KEY : key).id
 
 /** Appends the low 16 bits of the CRC-32. */

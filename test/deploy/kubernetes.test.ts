@@ -342,7 +342,7 @@ describe('the manifests', () => {
   it('use the timeouts for network disks', () => {
     const lines = server?.env.find(({ name }) => name === 'ZOO_CFG_EXTRA')?.value?.split(' ')
     const timing = RECOMMENDED_TIMINGS[2]
-    // A leader of 0.1.0 would expire a shorter session early.
+    // An Apache ZooKeeper leader would expire a shorter session early.
     const minSessionTimeout = longSessionTimeoutMs({ ...timing, tickTimeMs: timing.tickTime })
     for (const pair of Object.entries({ ...timing, minSessionTimeout })) expect(lines).toContain(pair.join('='))
   })

@@ -8,8 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { connect, isError } from '../../src/client/node/index.js'
 import { membersIn } from '../../src/configuration/server-lines.js'
-import { buildOlder } from '../support/older-builds.js'
-import { value } from '../support/decoded.js'
+import { previousRelease } from '../support/older-builds.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { makeHosts } from '../support/hosts.js'
 import { installedEnvironment, Machine } from '../support/machine.js'
@@ -292,11 +291,11 @@ it('restarts a server, changes the members, waits for its volumes and survives a
   await expectNodes(operator, machine(5), ['7', '8'])
 })
 
-it('upgrades an ensemble from before release 0.1.0, and then replaces a host', {
+it('upgrades an ensemble of the previous release, and then replaces a host', {
   ...TIMEOUT,
   tags: 'full',
 }, async () => {
-  const older = value(buildOlder('40052a0f'))
+  const older = previousRelease()
   const program = join(older, 'dist/bundle/main.js')
   const operator = makeOperator()
   const { copy, machine, run, start, untilHealthy } = operator
@@ -311,7 +310,6 @@ it('upgrades an ensemble from before release 0.1.0, and then replaces a host', {
       install -m 0644 ${older}/deploy/systemd/zab.service /etc/systemd/system
       systemctl enable --now zab`)
   }
-  expect(await run('zab init --renew 2>&1')).toContain('reconfigEnabled')
   const untilReady = () =>
     untilTrue('all servers are ready', async () => {
       const { output } = await start('zab status').waitForExit()
@@ -323,7 +321,6 @@ it('upgrades an ensemble from before release 0.1.0, and then replaces a host', {
   for (const id of [1, 2, 3]) {
     await machine(id).run(`systemctl stop zab
       (umask 022 && npm install --global --offline --ignore-scripts zab-0.3.0.tgz)
-      sed -i 's/^reconfigEnabled=false/reconfigEnabled=true/' /etc/zab/zoo.cfg
       install -D -m 0644 -t /etc/systemd/system "$(npm root --global)"/zab/deploy/systemd/*
       systemctl daemon-reload
       systemctl start zab`)

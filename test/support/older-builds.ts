@@ -7,8 +7,8 @@ import { getOrElseW, left, right } from 'fp-ts/lib/Either.js'
 import { withLock } from '../../tools/build/bootstrap.mjs'
 import { ROOT } from './server-process.js'
 
-/** The commits of the earlier releases. */
-const RELEASES = { '0.1.0': 'a9353fb0', '0.2.0': '31dd8e13' } as const
+/** The commit of release 0.2.0. */
+const PREVIOUS_RELEASE = '31dd8e13'
 
 const git = (...args: readonly string[]) => spawnSync('git', args, { cwd: ROOT, encoding: 'utf8', maxBuffer: 2 ** 28 })
 
@@ -30,14 +30,11 @@ export const buildOlder = (version: string): Either<string, string> => {
   return built.status === 0 ? right(checkout) : left(`version ${version} cannot be built: ${built.stderr}`)
 }
 
-/** Returns the built checkout of a release. Throws if there is none, for example in a shallow clone. */
-export const buildRelease = (version: keyof typeof RELEASES): string =>
+/** Returns the built checkout of the only release that may run beside this one. Throws in a shallow clone. */
+export const previousRelease = (): string =>
   getOrElseW((problem: string) => {
     throw new Error(problem)
-  })(buildOlder(RELEASES[version]))
-
-/** Returns the built checkout of the only release that may run beside this one. */
-export const previousRelease = (): string => buildRelease('0.2.0')
+  })(buildOlder(PREVIOUS_RELEASE))
 
 /** The checkout gets its name only when it is complete, so an interrupted run leaves no partial one. */
 const extract = (commit: string, checkout: string): void => {

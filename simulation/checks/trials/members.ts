@@ -25,13 +25,12 @@ const PEERS = {
   current: CURRENT,
   withoutId: { history: CURRENT.history },
   withFixedVoters: { ...CURRENT, hasFixedVoters: true },
-  firstRelease: { ensembleId: CURRENT.ensembleId },
   apache: { isOtherImplementation: true },
 } as const satisfies Readonly<Record<string, Partial<Notified>>>
 
 type Peer = keyof typeof PEERS
 
-const UNUSUAL = ['withoutId', 'withFixedVoters', 'firstRelease', 'apache'] as const satisfies readonly Peer[]
+const UNUSUAL = ['withoutId', 'withFixedVoters', 'apache'] as const satisfies readonly Peer[]
 
 /** Returns a leader that has an id and an unused secret, and has heard from nobody. */
 const newLeader = ({ copy, step: { after } }: Bench): Copy => {

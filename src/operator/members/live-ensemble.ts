@@ -66,7 +66,7 @@ export const votersBesides = ({ configuration }: LiveEnsemble, omitted?: ServerI
 
 /** Returns the highest id that any server knows, including those of removed servers. */
 export const lastIdIn = ({ configuration, reports }: LiveEnsemble): ServerId =>
-  highestOf([...configuration.members.map(({ id }) => id), ...reports.flatMap(({ lastId }) => lastId ?? [])])
+  highestOf([...configuration.members.map(({ id }) => id), ...reports.map(({ lastId }) => lastId)])
 
 /** Returns the member with this id, if there is one. */
 export const memberIn = ({ configuration }: LiveEnsemble, id: ServerId | undefined): Member | undefined =>

@@ -31,7 +31,7 @@ export type Unreadiness = () => string | undefined
 
 const NO_SERVER: Unreadiness = () => 'a command, such as zab restore, is using the directory'
 
-/** The greeting of a ready server. Any other greeting is a reason, and release 0.1.0 sends none. */
+/** The greeting of a ready server. Any other greeting is the reason why the owner is not one. */
 const READY = 'ready'
 const MAX_REASON_LENGTH = 500
 
@@ -108,8 +108,8 @@ const askOwner = async (sockets: SocketDirectory): Promise<LockOwner> => {
   const generation = highestGeneration(LOCK, await sockets.list())
   const name = generationName(LOCK, generation)
   if (generation === 0 || (await sockets.probe(name)) !== 'live') return { kind: 'None' }
-  const greeting = await sockets.readGreeting(name).catch(() => 'it does not respond')
-  if (greeting === '') return { kind: 'Unknown', reason: 'it does not answer, as in release 0.1.0' }
+  // An owner that has run out of file descriptors closes the connection without a greeting.
+  const greeting = (await sockets.readGreeting(name).catch(() => '')) || 'it does not respond'
   return greeting === READY ? { kind: 'Ready' } : { kind: 'NotReady', reason: plainLine(greeting, MAX_REASON_LENGTH) }
 }
 

@@ -8,9 +8,7 @@ import { alignColumns } from '../../../src/text/tables.js'
 import { connect, nameOf } from '../../support/client.js'
 import type { Ensemble } from '../../support/ensemble.js'
 import { makeEnsemble, SAMPLE_TIMING } from '../../support/ensemble.js'
-import { ROOT } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import { buildRelease } from '../../support/older-builds.js'
 
 const TIMEOUTS_MS = [4000, 10_000]
 const SAMPLES = 5
@@ -28,7 +26,7 @@ interface Situation {
   readonly role: 'leader' | 'follower'
   /** The signal that this server gets when the holder dies. */
   readonly signal?: 'SIGKILL' | 'SIGSTOP'
-  /** The expected time in this release, without the rounding to ticks and without an election. */
+  /** The expected time, without the rounding to ticks and without an election. */
   readonly expectedMs: (timeoutMs: number) => number
 }
 
@@ -76,10 +74,10 @@ const measureOnce = async (ensemble: Ensemble, { role, signal }: Situation, samp
 }
 
 /** Measures all situations at once, each in its own ensemble. Returns the samples of each situation and timeout. */
-const measure = async (checkout: string) => {
+const measure = async () => {
   const lanes = []
   for (const situation of SITUATIONS) {
-    const ensemble = await makeEnsemble({ checkouts: [checkout, checkout, checkout], settings: SAMPLE_TIMING })
+    const ensemble = await makeEnsemble({ settings: SAMPLE_TIMING })
     await ensemble.start()
     lanes.push({ ensemble, situation })
   }
@@ -98,17 +96,16 @@ const showSeconds = (...timesMs: readonly number[]): string =>
   `${timesMs.map((ms) => (ms / 1000).toFixed(1)).join('–')} s`
 
 it('passes a lock on after the timeout, or after a lease if the server is lost too', { tags: 'full' }, async () => {
-  const older = await measure(buildRelease('0.1.0'))
-  const current = await measure(ROOT)
-  const rows = current.map(({ name, timeoutMs }, index) => [
+  const results = await measure()
+  const rows = results.map(({ maxMs, minMs, name, timeoutMs }) => [
     name,
     showSeconds(timeoutMs),
-    ...[older[index], current[index]].map((result) => (result ? showSeconds(result.minMs, result.maxMs) : '')),
+    showSeconds(minMs, maxMs),
   ])
-  const head = ['The holder dies, and', 'session timeout', '0.1.0', 'this release']
-  process.stdout.write(`${alignColumns('lrrr', [head, ...rows]).join('\n')}\n`)
+  const head = ['The holder dies, and', 'session timeout', 'a rival has the lock']
+  process.stdout.write(`${alignColumns('lrr', [head, ...rows]).join('\n')}\n`)
 
-  for (const { expectedMs, maxMs, minMs, name, timeoutMs } of current) {
+  for (const { expectedMs, maxMs, minMs, name, timeoutMs } of results) {
     // A lost server's last report can precede the holder's last request by half a tick.
     expect.soft(minMs, `${name}, ${timeoutMs} ms`).toBeGreaterThan(Math.max(timeoutMs, expectedMs(timeoutMs) - TICK_MS))
     expect.soft(maxMs, `${name}, ${timeoutMs} ms`).toBeLessThan(expectedMs(timeoutMs) + 3 * TICK_MS)

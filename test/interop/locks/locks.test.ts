@@ -1,11 +1,12 @@
 /** Runs the unmodified locks of kazoo and Curator on real servers. No lock has two holders, and no lock deadlocks. */
 import { describe, expect, it } from 'vitest'
 import { GENERATED_TIMING } from '../../../src/configuration/generated.js'
+import { longSessionTimeoutMs } from '../../../src/server/sessions/lease.js'
 import { connect } from '../../support/client.js'
 import { SAMPLE_TIMING } from '../../support/ensemble.js'
 import { ROOT } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
-import { buildRelease, previousRelease } from '../../support/older-builds.js'
+import { previousRelease } from '../../support/older-builds.js'
 import { openLink, startCluster } from './cluster.js'
 import { startLibraries } from './contender.js'
 import type { Lane } from './scenarios.js'
@@ -52,14 +53,17 @@ describe("with the timeouts of Apache ZooKeeper's sample zoo.cfg", { tags: 'full
     expect(await findOverlaps(lanes)).toEqual([])
   })
 
-  // This shows that the scenarios can find two holders.
-  it('finds two holders under a leader of 0.1.0 without a minimum timeout, whichever release follows', async () => {
-    const older = buildRelease('0.1.0')
-    const lanes = [older, ROOT].map(
-      (follower): Lane => ({ ...SHORTEST, checkouts: [follower, follower, older], scenarios: ['isolated-follower'] }),
-    )
-    const locks = lanes.flatMap(() => ['/curator-isolated-follower-4000', '/kazoo-isolated-follower-4000'])
-    expect((await findOverlaps(lanes)).map(({ path }) => path).toSorted()).toEqual(locks.toSorted())
+  // This also shows that the scenarios can find two holders.
+  it('finds two holders under an Apache ZooKeeper leader, but only with a short timeout', async () => {
+    const longMs = longSessionTimeoutMs({ ...SAMPLE_TIMING, tickTimeMs: SAMPLE_TIMING.tickTime })
+    const lane: Lane = {
+      settings: SAMPLE_TIMING,
+      timeoutsMs: [4000, longMs],
+      kinds: ['zab', 'zab', 'apache'],
+      scenarios: ['isolated-follower'],
+    }
+    const paths = (await findOverlaps([lane])).map(({ path }) => path)
+    expect(paths.toSorted()).toEqual(['/curator-isolated-follower-4000', '/kazoo-isolated-follower-4000'])
   })
 })
 

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect } from 'vitest'
 import { connect } from '../../support/client.js'
-import type { ServerProcess } from '../../support/server-process.js'
+import type { Kind, ServerProcess } from '../../support/server-process.js'
 import { untilTrue } from '../../support/wait.js'
 import type { Cluster } from './cluster.js'
 import { startCluster } from './cluster.js'
@@ -13,6 +13,7 @@ import { startLibraries } from './contender.js'
 export interface Lane {
   readonly settings: { readonly tickTime: number; readonly syncLimit: number; readonly minSessionTimeout?: number }
   readonly checkouts?: readonly string[]
+  readonly kinds?: readonly Kind[]
   /** The session timeouts that holders ask for. Each library has one lock per timeout. */
   readonly timeoutsMs: readonly number[]
   readonly scenarios: readonly (keyof typeof SCENARIOS)[]

@@ -67,7 +67,7 @@ const looking = (
   return receiver
 }
 
-/** Returns a notification for `leader`. Without `disk`, it comes from an older release. */
+/** Returns a notification for `leader`. Without `disk`, it comes from release 0.2.0. */
 const from = (
   sender: number,
   leader: number,

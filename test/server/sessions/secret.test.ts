@@ -28,11 +28,12 @@ it.each([
   ['begins once all voters store it', false, [2, 3], [], true],
   ['waits for a voter that it has never seen', false, [2, 4], [], false],
   ['does not wait for a voter that an earlier leader has seen', true, [2], [], true],
-  ['ends when a voter returns with an older release', true, [2], [3], false],
-  ['ends for an observer with an older release too', true, [2, 3], [4], false],
+  ['ends when a voter returns with Apache ZooKeeper', true, [2], [3], false],
+  ['ends for an observer with Apache ZooKeeper too', true, [2, 3], [4], false],
   ['ignores a server that is no member', true, [2, 3], [9], true],
-])('the use of the secret %s', (_, wasInUse, withSecret, withoutSecret, isInUse) => {
-  const { effects, state } = decideUse(view, holding(wasInUse), { ...KnownPeers.initial, withSecret, withoutSecret })
+])('the use of the secret %s', (_, wasInUse, withSecret, otherImplementations, isInUse) => {
+  const known = { ...KnownPeers.initial, withSecret, otherImplementations }
+  const { effects, state } = decideUse(view, holding(wasInUse), known)
   expect(state.current).toEqual({ value: OWN, isInUse })
   expect(effects).toEqual(isInUse === wasInUse ? [] : [{ kind: 'RecordSecret', secret: state.current }])
 })
@@ -108,13 +109,13 @@ describe('an ensemble whose servers have drawn different secrets', () => {
     expect([refused.transcript, ensemble.closeReasonOf(refused)]).toEqual([[], 'unknown_key'])
   })
 
-  it('returns to public passwords at once when a voter of an older release notifies the leader', () => {
+  it('returns to public passwords at once when a voter of Apache ZooKeeper notifies the leader', () => {
     const ensemble = start()
     const vote = { leader: 3, zxid: empty.lastProcessed, peerEpoch: 1 }
     const notification = { state: 'FOLLOWING', vote, round: 1n, configurationVersion: vote.zxid } as const
     const notified = { kind: 'Notified', from: 2, notification } as const
     expect(ensemble.preview(3, [notified]).filter(({ kind }) => kind === 'Send')).toEqual([])
-    ensemble.post(3, { ...notified, history: undefined })
+    ensemble.post(3, { ...notified, history: undefined, isOtherImplementation: true })
     ensemble.run()
     const { password, sessionId } = ensemble.connect(1).session ?? expect.fail()
     expect(password).toEqual(passwordOf(sessionId))

@@ -5,7 +5,7 @@
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
-import { hidingField } from '../../../simulation/bugs/workstation-catalogue.js'
+import { editingInput } from '../../../simulation/bugs/workstation-catalogue.js'
 import { editingRequests } from '../../../simulation/host/clients/requests.js'
 import { hostNameOf, memberAt, PORTS } from '../../../simulation/host/ensemble/installation.js'
 import type { Procedures } from '../../../simulation/host/operator/procedures.js'
@@ -219,7 +219,9 @@ const sendsNothing = using(({ dial }) => ({
   dial: editingRequests(dial, (request) => (request.op === 'reconfig' ? { op: 'sync', path: '/' } : request)),
 }))
 
-const ignoresLines = using(({ dial }) => ({ dial: hidingField(dial, 'linesProblem') }))
+const ignoresLines = using(({ dial }) => ({
+  dial: editingInput(dial, (text) => text.replace('linesProblem', '_inesProblem')),
+}))
 
 /** Omits the replacement or the removal of each file with this name. */
 const keeps = (name: string) =>

@@ -157,13 +157,12 @@ it('treats the file of a released lock as free on a file system without sockets'
 it('tells another process whether its owner is ready', async () => {
   const directory = temporaryDirectory()
   const answers = [await askLockOwner(directory)]
-  // Release 0.1.0 sends no greeting.
   for (const reason of [undefined, 'no quorum', '']) {
     const lock = await acquireLocks([directory], () => reason)
     answers.push(await askLockOwner(directory))
     await lock.release()
   }
   answers.push(await askLockOwner(directory), await askLockOwner(join(directory, 'missing')))
-  expect(answers.map(({ kind }) => kind)).toEqual(['None', 'Ready', 'NotReady', 'Unknown', 'None', 'Unknown'])
+  expect(answers.map(({ kind }) => kind)).toEqual(['None', 'Ready', 'NotReady', 'NotReady', 'None', 'Unknown'])
   expect(answers[2]).toMatchObject({ reason: 'no quorum' })
 })
