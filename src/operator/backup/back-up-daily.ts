@@ -5,7 +5,13 @@ import { backupDirectoryOf, type DailyBackup, dailyBackupsIn, nameOf, seriesIdOf
 import * as Zxids from '../../core/zxid.js'
 import type { Files, Host } from '../../host/host.js'
 import { StorageFailure } from '../../storage/error.js'
-import { type BackupHost, directorySource, type OnTempFile, removeTempFiles, withVerifiedTempFile } from './back-up.js'
+import {
+  type BackupHost,
+  directorySource,
+  type OnTemporary,
+  removeTemporaries,
+  withVerifiedTemporary,
+} from './back-up.js'
 import { type Backup, readBackup } from './backup-file.js'
 import { BackupError, type BackupFailure, failureOf } from './failure.js'
 import { type DirectorySource, readDirectory, readStandaloneSecret } from './read-directory.js'
@@ -19,7 +25,7 @@ export interface DailyTask extends Omit<DirectorySource, 'allowsIncomplete'> {
   readonly count: number
   /** The directory of the backups. The default lies beside dataDir. */
   readonly directory?: string | undefined
-  readonly onTempFile?: OnTempFile
+  readonly onTemporary?: OnTemporary
 }
 
 export interface DailyResult {
@@ -75,7 +81,7 @@ const expectReady = async (task: DailyTask): Promise<void> => {
 const saveAndPrune = async (host: BackupHost, task: DailyTask, directory: string): Promise<DailyResult> => {
   const { files } = host
   const locate = (backup: DailyBackup): string => path.join(directory, nameOf(backup))
-  await removeTempFiles(files, path.join(directory, UNFINISHED))
+  await removeTemporaries(files, path.join(directory, UNFINISHED))
   const before = dailyBackupsIn(await files.list(directory))
   const today = todaysBackup(before, Date.now())
   const isDone = today !== undefined && (await isOwnBackup(host, task, locate(today), today))
@@ -132,7 +138,7 @@ const saveNew = (
   const { files } = host
   const locate = (backup: DailyBackup): string => path.join(directory, nameOf(backup))
   const start = { number: (backups.at(-1)?.number ?? 0) + 1, atMs: Date.now(), isEarlier: false }
-  const publish = async (tempFile: string, saved: Backup) => {
+  const publish = async (temporary: string, saved: Backup) => {
     await expectReady(task)
     const id = seriesIdOf(saved.database, await readSource(readStandaloneSecret(host, task.location)))
     const successor = successorOf(id, backups)
@@ -143,9 +149,9 @@ const saveNew = (
       await files.rename(locate(ended), locate({ ...ended, isEarlier: true }))
       await files.syncDirectory(directory)
     }
-    await files.rename(tempFile, locate(entry))
+    await files.rename(temporary, locate(entry))
     return { entry, saved }
   }
   const source = directorySource(host, { ...task, allowsIncomplete: false })
-  return withVerifiedTempFile(host, source, path.join(directory, UNFINISHED), publish, task.onTempFile)
+  return withVerifiedTemporary(host, source, path.join(directory, UNFINISHED), publish, task.onTemporary)
 }

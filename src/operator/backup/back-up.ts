@@ -16,7 +16,7 @@ export type BackupHost = SnapshotHost & Pick<Host, 'files' | 'randomBytes'>
 export type Source = () => Promise<Iterable<Uint8Array> | AsyncIterable<Uint8Array>>
 
 /** Receives the temporary file of a backup, so that the caller can delete it after an interruption. */
-export type OnTempFile = (tempFile: string) => void
+export type OnTemporary = (temporary: string) => void
 
 /**
  * Returns the source that reads a server's files. The server may be running.
@@ -47,20 +47,20 @@ export const backUp = async (
   host: BackupHost,
   source: Source,
   file: string,
-  onTempFile?: OnTempFile,
+  onTemporary?: OnTemporary,
 ): Promise<Either<BackupFailure, Backup>> => {
   const { files } = host
-  const publish = async (tempFile: string, backup: Backup): Promise<Backup> => {
-    if ((await files.typeOf(file)) === undefined) await files.renameToNew(tempFile, file)
-    else if (await canReplace(host, file)) await files.rename(tempFile, file)
+  const publish = async (temporary: string, backup: Backup): Promise<Backup> => {
+    if ((await files.typeOf(file)) === undefined) await files.renameToNew(temporary, file)
+    else if (await canReplace(host, file)) await files.rename(temporary, file)
     else throw new BackupError(taken(file))
     await files.syncDirectory(path.dirname(file))
     // The name is now taken, so other temporary files for it are useless. Failing to delete one does no harm.
-    await removeTempFiles(files, file).catch(() => undefined)
+    await removeTemporaries(files, file).catch(() => undefined)
     return backup
   }
   try {
-    return right(await withVerifiedTempFile(host, source, file, publish, onTempFile))
+    return right(await withVerifiedTemporary(host, source, file, publish, onTemporary))
   } catch (thrown) {
     const failure = failureOf('target', thrown)
     // A concurrent backup that finishes first takes the name (EEXIST), and deletes our temporary file (ENOENT).
@@ -79,19 +79,19 @@ const taken = (file: string): BackupFailure => ({
  * Writes the source's state to a temporary file beside `file`, verifies it, and lets `publish` rename it. Each backup has
  * its own temporary file, so it depends neither on a concurrent backup nor on a killed one.
  */
-export const withVerifiedTempFile = async <A>(
+export const withVerifiedTemporary = async <A>(
   host: BackupHost,
   source: Source,
   file: string,
-  publish: (tempFile: string, backup: Backup) => Promise<A>,
-  onTempFile?: OnTempFile,
+  publish: (temporary: string, backup: Backup) => Promise<A>,
+  onTemporary?: OnTemporary,
 ): Promise<A> => {
-  const tempFile = `${file}.${Buffer.from(host.randomBytes(TEMP_ID_BYTES)).toString('hex')}.part`
-  onTempFile?.(tempFile)
+  const temporary = `${file}.${Buffer.from(host.randomBytes(TEMPORARY_ID_BYTES)).toString('hex')}.part`
+  onTemporary?.(temporary)
   try {
     const directory = { host, fileSystem: host.files, dataDirectory: path.dirname(file) }
-    await writeSnapshotBytes(directory, tempFile, chunksOf(source))
-    const backup = await verifyBackup(host, tempFile, (reason) => `${reason}. Repeat the backup`)
+    await writeSnapshotBytes(directory, temporary, chunksOf(source))
+    const backup = await verifyBackup(host, temporary, (reason) => `${reason}. Repeat the backup`)
     // The check reads from the page cache, so a failure comes from the source, and not from the target's disk.
     if (isLeft(backup))
       throw new BackupError({
@@ -99,21 +99,21 @@ export const withVerifiedTempFile = async <A>(
         code: 'invalid',
         text: `the source gave no usable snapshot: ${backup.left}`,
       })
-    return await publish(tempFile, backup.right)
+    return await publish(temporary, backup.right)
   } catch (thrown) {
-    await host.files.remove(tempFile).catch(() => undefined)
+    await host.files.remove(temporary).catch(() => undefined)
     throw thrown
   }
 }
 
-const TEMP_ID_BYTES = 4
-const TEMP_SUFFIX = /^\.[0-9a-f]{8}\.part$/
+const TEMPORARY_ID_BYTES = 4
+const TEMPORARY_SUFFIX = /^\.[0-9a-f]{8}\.part$/
 
 /** Deletes the temporary files of all backups to `file`. */
-export const removeTempFiles = async (files: Files, file: string): Promise<void> => {
+export const removeTemporaries = async (files: Files, file: string): Promise<void> => {
   const [directory, base] = [path.dirname(file), path.basename(file)]
   for (const name of await files.list(directory))
-    if (name.startsWith(base) && TEMP_SUFFIX.test(name.slice(base.length)))
+    if (name.startsWith(base) && TEMPORARY_SUFFIX.test(name.slice(base.length)))
       await files.remove(path.join(directory, name))
 }
 

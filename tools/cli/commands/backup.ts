@@ -17,7 +17,7 @@ import {
   backUp,
   directorySource,
   canReplace,
-  type OnTempFile,
+  type OnTemporary,
   type Source,
 } from '../../../src/operator/backup/back-up.js'
 import { backUpDaily, type DailyResult } from '../../../src/operator/backup/back-up-daily.js'
@@ -93,7 +93,7 @@ const saveOne = async (argument: string, flags: Flags): Promise<number> => {
   if (isLeft(chosen)) return reportUsageError(chosen.left)
   const from = chosen.right
   const source = 'address' in from ? adminSource(from) : localSource(from, flags.allowIncomplete === true)
-  const work = (onTempFile: OnTempFile) => backUp(privateHost, source, out, onTempFile)
+  const work = (onTemporary: OnTemporary) => backUp(privateHost, source, out, onTemporary)
   return run(flags, out, work, (backup) => describeSaved(out, backup))
 }
 
@@ -129,7 +129,7 @@ const saveDaily = async (argument: string, count: number, flags: Flags): Promise
   await waitWhileUnready(askOwner, flags.wait ?? 0, () => process.stderr.write('Waiting until the server is ready\n'))
   const named = process.env[BACKUP_DIRECTORY_VARIABLE] ?? ''
   const task = { location, count, directory: named === '' ? undefined : resolve(named), askOwner, warn }
-  const work = (onTempFile: OnTempFile) => backUpDaily(nodeHost, { ...task, onTempFile })
+  const work = (onTemporary: OnTemporary) => backUpDaily(nodeHost, { ...task, onTemporary })
   return run(flags, 'the backup', work, describeDaily)
 }
 
@@ -147,15 +147,15 @@ interface Summary {
 const run = async <Result>(
   flags: Flags,
   name: string,
-  work: (onTempFile: OnTempFile) => Promise<Either<BackupFailure, Result>>,
+  work: (onTemporary: OnTemporary) => Promise<Either<BackupFailure, Result>>,
   describe: (result: Result) => Summary,
 ): Promise<number> => {
-  const tempFiles: string[] = []
+  const temporaries: string[] = []
   const task = await runTask(`${name} is not yet written and verified`, () =>
-    work((tempFile) => tempFiles.push(tempFile)),
+    work((temporary) => temporaries.push(temporary)),
   )
   if (isLeft(task)) {
-    for (const tempFile of tempFiles) rmSync(tempFile, { force: true })
+    for (const temporary of temporaries) rmSync(temporary, { force: true })
     return reportInterruption(flags, task.left)
   }
   const outcome = task.right
