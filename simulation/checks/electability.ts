@@ -4,7 +4,7 @@ import { lastZxid } from '../../src/core/history.js'
 import type { Peer } from '../../src/core/state.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { quorumPredicateOf } from '../world/quorums.js'
-import { votersIn } from './budgets/context.js'
+import { votersIn } from './members.js'
 
 type Survivor = Peer<unknown>
 

@@ -8,11 +8,12 @@ import type { Epoch } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Server } from '../../src/server/state.js'
 import { failoverMs, joinMs, longestOf, roundTripMs } from './budgets/budgets.js'
-import { isQuorum, votersIn } from './budgets/context.js'
+import { isQuorum } from './budgets/context.js'
 import { MAX_DELAY_MS } from '../world/network/links.js'
 import type { WorldOptions } from '../world/options.js'
 import { livenessMsOf } from './progress.js'
 import type { CheckedWorld } from './checked-world.js'
+import { votersIn } from './members.js'
 
 /** An upper bound on the number of transactions that a run commits. */
 const SPARE_COUNTERS = 1_000_000

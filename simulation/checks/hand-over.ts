@@ -5,7 +5,7 @@ import type { Notification } from '../../src/core/message.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { isSameValue } from '../world/equality.js'
 import type { Checker } from '../world/options.js'
-import { votersIn } from './budgets/context.js'
+import { votersIn } from './members.js'
 
 /** A resigned leader may only repeat the vote of all other voters, and only if that vote has its last commit. */
 export const checkFinalVote: Checker = (_options, report) => {

@@ -7,9 +7,9 @@ import type { PersistentFault, WorldOptions } from '../world/options.js'
 import { isReconfigurable, votersOf } from '../world/options.js'
 import { quorumPredicateOf } from '../world/quorums.js'
 import { attemptMsOf, budgetsOf, longestOf } from './budgets/budgets.js'
-import { votersIn } from './budgets/context.js'
 import type { CheckedWorld } from './checked-world.js'
 import { canElect } from './electability.js'
+import { votersIn } from './members.js'
 
 /** With the default timeouts, the deadline for a write to commit once no new faults are injected (LIVE-1…4). */
 export const LIVENESS_MS = 60_000

@@ -9,7 +9,7 @@ export interface ObservedStep extends WorldStep {
 }
 
 /** Returns whether `timer` triggered the step. */
-export const hasFired = ({ event }: ObservedStep, timer: ServerTimer): boolean =>
+export const hasFired = ({ event }: Pick<WorldStep, 'event'>, timer: ServerTimer): boolean =>
   event.kind === 'TimerFired' && event.timer === timer
 
 /** Reports `clause` with the fields that differ, if any. Pass several values as a record, so that each has a name. */

@@ -6,6 +6,7 @@ import type { Timing } from '../../src/core/config.js'
 import type { Epoch } from '../../src/core/zxid.js'
 import type { Terms } from '../../src/server/packet.js'
 import type { WorldStep } from '../world/world-hooks.js'
+import { hasPersisted } from './effects.js'
 
 /** Returns the terms that a leader with these timeouts must set. */
 export const termsOf = ({ syncLimit, tickTimeMs }: Timing): Terms => ({
@@ -50,8 +51,7 @@ export class KnownTerms {
     if (event.kind === 'Started') this.longest = event.leaseTerms?.running ?? NO_TERMS
     const received = event.kind === 'Received' && event.packet.type === 'NEWLEADER' ? event.packet.terms : undefined
     if (received !== undefined) [this.current, this.longest] = [received.current, received.running]
-    if (after.peer.role.kind !== 'Leading') return
-    if (!effects.some((effect) => effect.kind === 'Persist' && effect.durable.kind === 'CurrentEpoch')) return
+    if (after.peer.role.kind !== 'Leading' || !hasPersisted(effects, 'CurrentEpoch')) return
     this.current = termsOf(config.core.timing)
     this.longest = coverBoth(this.current, this.longest)
   }

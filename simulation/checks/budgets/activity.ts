@@ -14,6 +14,7 @@ import type { Server } from '../../../src/server/state.js'
 import { firstIndex } from '../../../model/consistency/lists.js'
 import { isCorePacket } from '../../world/machines/node.js'
 import type { Budgets } from './budgets.js'
+import { hasLogged } from '../effects.js'
 
 /** A zxid with the time of its proposal or commit. */
 export interface TimedZxid {
@@ -123,8 +124,7 @@ export const hasChangedRole = ({ before, after }: ObservedStep): boolean =>
   before.peer.incarnation !== after.peer.incarnation || before.peer.role.kind !== after.peer.role.kind
 
 /** Returns whether the server refuses or corrects the step's message, because it may be forged (EDGE-2). */
-export const hasObjected = ({ effects }: ObservedStep): boolean =>
-  effects.some((effect) => effect.kind === 'Log' && effect.line[2] === 'peer.implausible')
+export const hasObjected = ({ effects }: ObservedStep): boolean => hasLogged(effects, 'peer.implausible')
 
 /** Updates the server's record from the event of a step: connections, receive times and timer counts. */
 export const recordEvent = (step: ObservedStep): void => {

@@ -7,6 +7,8 @@ import { hasChangedRole, NO_ATTEMPTS } from './activity.js'
 import { attemptMsOf } from './budgets.js'
 import type { Context } from './context.js'
 import { isQuorum } from './context.js'
+import { hasEffect } from '../effects.js'
+import { hasFired } from '../step.js'
 
 /** A server whose syncLimit is shorter may wait this long. */
 const MIN_STALL_MS = 1000
@@ -24,12 +26,11 @@ export const checkAttempts = (context: Context, step: ObservedStep): void => {
     if (hasChangedRole(step)) attempts.stalls += 1
     else checkExtension(context, step)
   }
-  if (isAttempt && attempts.isPolled && event.kind === 'TimerFired' && event.timer === 'phase.limit')
-    attempts.timeouts += 1
+  if (isAttempt && attempts.isPolled && hasFired(step, 'phase.limit')) attempts.timeouts += 1
   if (event.kind === 'Notified' && event.notification.state === 'LOOKING') attempts.hasSeenLooking = true
   if (event.kind === 'Persisted') attempts.hasAdvanced = true
   if (hasChangedRole(step)) own.attempts = { ...attempts, hasAdvanced: true, idlePolls: -1, hasSeenLooking: false }
-  if (effects.some(({ kind }) => kind === 'ServiceChanged')) own.attempts = { ...NO_ATTEMPTS }
+  if (hasEffect(effects, 'ServiceChanged')) own.attempts = { ...NO_ATTEMPTS }
 }
 
 /** Checks that a poll restarts initLimit exactly if the attempt has advanced, and doubles it after each timeout. */

@@ -1,5 +1,5 @@
 /** The view of the world that all budget checks share. */
-import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import type { ServerId } from '../../../src/core/configuration.js'
 import type { Server } from '../../../src/server/state.js'
 import type { WorldView } from '../../world/world.js'
 import type { Checks } from '../invariants/checks.js'
@@ -8,6 +8,7 @@ import { quorumPredicateOf } from '../../world/quorums.js'
 import type { Activity } from './activity.js'
 import type { Budgets } from './budgets.js'
 import type { Health } from './health.js'
+import { votersIn } from '../members.js'
 
 /** The parts of the world that the checks read. */
 export interface BudgetHost extends WorldView {
@@ -24,21 +25,6 @@ export interface Context extends BudgetHost {
 /** Returns a budget of the slowest running server. */
 export const longestAmongRunning = ({ activities }: Context, name: keyof Budgets): number =>
   Math.max(0, ...activities.values().map(({ budgets }) => budgets[name]))
-
-/** Several checks need the voters at every step. */
-const knownVoters = new WeakMap<Configuration['members'], readonly ServerId[]>()
-
-/** Returns the ids of the voters. */
-export const votersIn = ({ members }: Configuration): readonly ServerId[] => {
-  const known = knownVoters.get(members)
-  if (known !== undefined) return known
-  const voters = members.filter(({ role }) => role === 'participant').map(({ id }) => id)
-  knownVoters.set(members, voters)
-  return voters
-}
-
-/** Returns whether `id` is a voter in the server's latest configuration. */
-export const isVoter = ({ peer }: Server, id: ServerId): boolean => votersIn(peer.configuration.lastSeen).includes(id)
 
 /** Returns whether `ids` form a quorum in the server's latest configuration (RECFG-3). */
 export const isQuorum = ({ groups }: WorldOptions, { peer }: Server, ids: readonly ServerId[]): boolean =>

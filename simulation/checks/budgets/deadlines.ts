@@ -11,7 +11,8 @@ import type { Activity, LearnerConnection } from './activity.js'
 import { firstAfterMs } from './activity.js'
 import { attemptMsOf, joinMs, roundTripMs } from './budgets.js'
 import type { Context } from './context.js'
-import { hasSyncedQuorum, isQuorum, isVoter, votersIn } from './context.js'
+import { hasSyncedQuorum, isQuorum } from './context.js'
+import { isVoter, votersIn } from '../members.js'
 
 /** Reports a violation of the clause if more than `budgetMs` has passed since `sinceMs`. */
 type Deadline = (clause: string, budgetMs: number, sinceMs: number, what: string, peer?: ServerId) => void

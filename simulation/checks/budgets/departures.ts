@@ -13,7 +13,8 @@ import type { ObservedStep } from './activity.js'
 import { hasChangedRole, hasObjected } from './activity.js'
 import { CONNECT_RETRIES, joinMs } from './budgets.js'
 import type { Context } from './context.js'
-import { hasSyncedQuorum, isVoter, votersIn } from './context.js'
+import { hasSyncedQuorum } from './context.js'
+import { isVoter, votersIn } from '../members.js'
 
 /** Checks a step in which a server may have left its role or dropped a learner. */
 export const checkDepartures = (context: Context, step: ObservedStep): void => {

@@ -12,14 +12,14 @@ import { quorumPredicateOf } from '../../world/quorums.js'
 import type { LearnerConnection, ObservedStep } from './activity.js'
 import { hasObjected } from './activity.js'
 import type { Context } from './context.js'
-import { isVoter, votersIn } from './context.js'
+import { isVoter, votersIn } from '../members.js'
 
 /** Checks the server's records of its learners and of the votes. Call this after the step is recorded. */
-export const checkKnowledge = (context: Context, step: ObservedStep): void => {
+export const checkRecords = (context: Context, step: ObservedStep): void => {
   const { event, before, after } = step
   const [former, role] = [before.peer.role, after.peer.role]
   if (role.kind === 'Leading' && (role !== former || event.kind === 'Received')) checkLearners(context, step, role)
-  if (role.kind === 'Looking' && !hasObjected(step)) checkVotes(context, step, role)
+  if (role.kind === 'Looking' && !hasObjected(step)) checkRecordedVotes(context, step, role)
   const hasDecided = 'finalVote' in role && after.peer.incarnation === before.peer.incarnation + 1
   if (former.kind === 'Looking' && hasDecided && event.kind === 'Notified' && event.notification.state !== 'LOOKING')
     checkJoin(context, step, withReport(former, event.from, event.notification, before.peer.round), role.finalVote)
@@ -88,7 +88,7 @@ const isSameReport = (one: Report | undefined, other: Report): boolean =>
   one?.state === other.state && one.round === other.round && isSameValue(one.vote, other.vote)
 
 /** Checks that each recorded vote was received in this election, and that a voter's notification is recorded. */
-const checkVotes = ({ report }: Context, { own, event, before, after }: ObservedStep, role: Looking): void => {
+const checkRecordedVotes = ({ report }: Context, { own, event, before, after }: ObservedStep, role: Looking): void => {
   const { round, incarnation, incomplete } = after.peer
   const former =
     before.peer.role.kind === 'Looking' && before.peer.incarnation === incarnation ? before.peer.role : undefined

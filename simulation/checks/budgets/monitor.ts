@@ -19,7 +19,7 @@ import { type BudgetHost, type Context, longestAmongRunning } from './context.js
 import { checkDeadlines } from './deadlines.js'
 import { checkDepartures, checkLeftovers, isCounterExhausted } from './departures.js'
 import { makeHealth } from './health.js'
-import { checkKnowledge } from './knowledge.js'
+import { checkRecords } from './knowledge.js'
 import { checkAddition, checkRecovery, healthyGroup } from './recovery.js'
 import { checkTraffic, findExcess } from './resources.js'
 import { checkSuspicion } from './suspicion.js'
@@ -93,7 +93,7 @@ const checkStep = (state: MonitorState, step: ObservedStep, config: ServerConfig
   checkTransfers(state, step, config)
   recordOutcome(step)
   checkLeftovers(state, step)
-  checkKnowledge(state, step)
+  checkRecords(state, step)
   state.timeouts = Math.max(state.timeouts, own.attempts.timeouts)
   const wasLeader = before.service.kind === 'Leader'
   if (!wasLeader && after.service.kind === 'Leader') state.epochsAtMs.push(nowMs)

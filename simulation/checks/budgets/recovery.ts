@@ -2,8 +2,9 @@
 import type { Activity, ObservedStep } from './activity.js'
 import { attemptMsOf, RECOVERY_EPOCHS } from './budgets.js'
 import type { Context } from './context.js'
-import { isQuorum, isVoter, longestAmongRunning, votersIn } from './context.js'
+import { isQuorum, longestAmongRunning } from './context.js'
 import { cutsBetween } from '../../world/network/links.js'
+import { isMember, isVoter, votersIn } from '../members.js'
 
 /**
  * A set of servers that can all reach each other and that contains a quorum. All other servers are down or isolated
@@ -62,8 +63,7 @@ const undisturbedSinceMs = ({ health }: Context, group: readonly Activity[]): nu
  * epoch (DISC-2). An observer with a higher acceptedEpoch cannot, so it has to wait.
  */
 const canJoin = ({ id, server }: Activity, { server: leader }: Activity): boolean =>
-  leader.peer.configuration.committed.members.some((member) => member.id === id) &&
-  (server.peer.acceptedEpoch <= leader.peer.acceptedEpoch || isVoter(leader, id))
+  isMember(leader, id) && (server.peer.acceptedEpoch <= leader.peer.acceptedEpoch || isVoter(leader, id))
 
 /**
  * Checks that a healthy quorum recovers within the budget. `disturbedAtMs` is the time of the latest fault or repair.

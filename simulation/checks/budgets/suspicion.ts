@@ -5,6 +5,7 @@ import type { Server } from '../../../src/server/state.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import type { Context } from './context.js'
+import { hasFired } from '../step.js'
 
 const SUSPICION_MS = 600
 const LONG_SUSPICION_MS = 3000
@@ -14,12 +15,12 @@ const suspectsOf = ({ peer }: Server): readonly ServerId[] =>
 
 /** Checks how one step changes the server's record of failed leaders, and that the server obeys that record. */
 export const checkSuspicion = (context: Context, step: ObservedStep): void => {
-  const { event, before } = step
+  const { before } = step
   const { role } = before.peer
   if (role.kind !== 'Looking') return hasChangedRole(step) ? checkFailure(context, step) : undefined
   if (before.peer.failedLeaders.size === 0) return
   checkExclusion(context, step, role)
-  if (event.kind === 'TimerFired' && event.timer === 'election.resend') checkDuration(context, step, role)
+  if (hasFired(step, 'election.resend')) checkDuration(context, step, role)
 }
 
 /** ELEC-15.1: a learner records the failure of its own leader. A timeout or a second failure makes it a suspect. */

@@ -10,6 +10,8 @@ import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import type { Budgets } from './budgets.js'
 import type { Context } from './context.js'
+import { hasEffect } from '../effects.js'
+import { hasFired } from '../step.js'
 
 interface Timeout {
   readonly clause: string
@@ -82,7 +84,6 @@ export const checkTimeouts = ({ nodeOf, report }: Context, step: ObservedStep): 
     if (change?.kind === 'SetTimer' && ms !== undefined && change.afterMs !== ms)
       report(clause, `server ${own.id} sets the timer ${name} to ${change.afterMs} ms instead of ${ms} ms`)
   }
-  const isRetry = event.kind === 'TimerFired' && event.timer === 'learner.reconnect'
-  if (isRetry && !effects.some(({ kind }) => kind === 'Connect'))
+  if (hasFired(step, 'learner.reconnect') && !hasEffect(effects, 'Connect'))
     report('DISC-1', `server ${own.id} does not retry the connection to its leader`)
 }

@@ -15,7 +15,8 @@ import { quorumPredicateOf } from '../../world/quorums.js'
 import type { ObservedStep } from './activity.js'
 import { hasChangedRole } from './activity.js'
 import type { Context } from './context.js'
-import { isVoter, votersIn } from './context.js'
+import { isVoter, votersIn } from '../members.js'
+import { hasFired } from '../step.js'
 
 /**
  * Checks a server's election behaviour in one step. The checks do not depend on time, so they also apply during faults.
@@ -35,8 +36,6 @@ export const checkVoting = (context: Context, step: ObservedStep): void => {
 const hasNotified = ({ effects }: ObservedStep, id: ServerId): boolean =>
   effects.some((effect) => effect.kind === 'Notify' && effect.to === id)
 
-const isResend = ({ event }: ObservedStep): boolean => event.kind === 'TimerFired' && event.timer === 'election.resend'
-
 /** Returns the duration to which the step finally sets the timer, or undefined if it does not set it. */
 const timeoutSet = ({ effects }: ObservedStep, name: TimerName): number | undefined => {
   const last = effects.findLast((effect) => 'timer' in effect && effect.timer === name)
@@ -47,7 +46,8 @@ const timeoutSet = ({ effects }: ObservedStep, name: TimerName): number | undefi
 const checkBackoff = ({ report }: Context, step: ObservedStep): void => {
   const { own } = step
   if (hasChangedRole(step)) own.resendMs = worldTiming.minNotificationIntervalMs
-  else if (isResend(step)) own.resendMs = Math.min(2 * own.resendMs, worldTiming.maxNotificationIntervalMs)
+  else if (hasFired(step, 'election.resend'))
+    own.resendMs = Math.min(2 * own.resendMs, worldTiming.maxNotificationIntervalMs)
   else return
   const afterMs = timeoutSet(step, 'election.resend') ?? Infinity
   if (afterMs !== own.resendMs)
@@ -85,7 +85,7 @@ const hasVoteChanged = ({ before, after }: ObservedStep, { proposal }: Looking):
 /** Checks that a server sends a changed vote (ELEC-4) or a repeated vote (ELEC-11) to every other voter. */
 const checkVoteIsSent = ({ report }: Context, step: ObservedStep, election: Looking): void => {
   const isChanged = hasVoteChanged(step, election)
-  if (!isChanged && !isResend(step)) return
+  if (!isChanged && !hasFired(step, 'election.resend')) return
   for (const id of [step.after.peer.configuration.lastSeen, election.electorate].flatMap(votersIn))
     if (id !== step.own.id && !hasNotified(step, id))
       report(isChanged ? 'ELEC-4' : 'ELEC-11', `server ${step.own.id} does not send its vote to server ${id}`)

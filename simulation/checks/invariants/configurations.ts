@@ -13,6 +13,7 @@ import { renderConfigurationText } from '../../../src/membership/configuration-t
 import type { Transaction } from '../../../src/service/transaction.js'
 import type { Disk } from '../../world/disks/disk.js'
 import type { Report } from '../../world/world-hooks.js'
+import { votersIn } from '../members.js'
 
 /** The voters of one configuration. Runs with reconfiguration use only majority quorums. */
 export type Voters = readonly ServerId[]
@@ -109,6 +110,3 @@ const show = (configuration: Configuration): string =>
 /** Returns the servers that are in exactly one of the lists. */
 const differenceOf = (one: Voters, other: Voters): Voters =>
   [...one, ...other].filter((id) => one.includes(id) !== other.includes(id))
-
-const votersIn = ({ members }: Configuration): Voters =>
-  members.filter(({ role }) => role === 'participant').map(({ id }) => id)

@@ -3,9 +3,8 @@
  * instead of the server's, so a server cannot justify a decision by its own mistake (SESS-7).
  */
 import type { ServerId } from '../../../src/core/configuration.js'
-import { isLeading, learnerOf } from '../../../src/core/leader/learners.js'
-import type { Server } from '../../../src/server/state.js'
 import type { WorldStep } from '../../world/world-hooks.js'
+import { syncLimitMsOf } from '../../world/timeouts.js'
 
 /** Covers the rounding of floating-point times. */
 export const TOLERANCE_MS = 0.001
@@ -21,14 +20,6 @@ export interface Contact {
   /** The last answer before the latest reconnect or long silence. */
   readonly interruptedAtMs: number
 }
-
-/** Returns whether the server leads, and has synchronized the learner. */
-export const isSynced = ({ peer }: Server, id: ServerId): boolean =>
-  isLeading(peer) && learnerOf(peer.role, id)?.stage.kind === 'Synced'
-
-/** Returns whether the server leads, and has synchronized the learner as a voter. */
-export const isVoting = (server: Server, id: ServerId): boolean =>
-  isSynced(server, id) && isLeading(server.peer) && learnerOf(server.peer.role, id)?.isCounted === true
 
 /** Returns whether a step handles a learner's response to a PING. A PING with the epoch 0 is unprompted (LIVE-3). */
 export const isReport = ({ event }: WorldStep): boolean =>
@@ -78,8 +69,7 @@ export class Contacts {
   lostAtMs({ config, now }: WorldStep, learner: ServerId, askedSinceMs = -Infinity): number {
     const contact = this.contacts.get(learner)
     if (contact === undefined) return -Infinity
-    const { syncLimit, tickTimeMs } = config.core.timing
-    const isLost = contact.askedAtMs < Math.max(askedSinceMs, now.monotonicMs - syncLimit * tickTimeMs)
+    const isLost = contact.askedAtMs < Math.max(askedSinceMs, now.monotonicMs - syncLimitMsOf(config.core.timing))
     return isLost ? contact.heardAtMs : contact.interruptedAtMs
   }
 }

@@ -12,7 +12,8 @@ import { initial } from '../../../src/server/sessions/lease.js'
 import type { Server } from '../../../src/server/state.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import type { ObservedStep } from '../step.js'
-import { type Contact, type Contacts, isReport, isSynced, isVoting, TOLERANCE_MS } from './contacts.js'
+import { type Contact, type Contacts, isReport, TOLERANCE_MS } from './contacts.js'
+import { isSynced, isVoting } from '../members.js'
 
 const NEVER_MS = initial.renewedAtMs
 

@@ -14,7 +14,9 @@ import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import { hasFired, type ObservedStep } from '../step.js'
 import { isCovered, isShort, noticeMsOf, termsOf } from '../terms.js'
-import { type Contacts, isSynced, TOLERANCE_MS } from './contacts.js'
+import { type Contacts, TOLERANCE_MS } from './contacts.js'
+import { isMember, isSynced } from '../members.js'
+import { hasLogged } from '../effects.js'
 
 /** The activity of a session in one step. A `certain` one must extend the session, and any other may. */
 interface Activity {
@@ -22,9 +24,6 @@ interface Activity {
   /** The server that has received the session. */
   readonly owner?: ServerId
 }
-
-const isMember = ({ peer }: Server, server: ServerId): boolean =>
-  peer.configuration.committed.members.some(({ id }) => id === server)
 
 /** Returns the sessions that a step shows to be active. */
 const activitiesOf = ({ after, before, config, effects, event }: ObservedStep): ReadonlyMap<SessionId, Activity> => {
@@ -178,7 +177,7 @@ type Fail = (clause: string, what: string) => void
 const checkWarning = ({ after, effects, report }: ObservedStep, { sessions }: Leadership): void => {
   const { current, running } = after.lease.terms
   const isDelayed = sessions.size > 0 && !isCovered(running, current)
-  if (effects.some((each) => each.kind === 'Log' && each.line[2] === 'expiry.delayed') !== isDelayed)
+  if (hasLogged(effects, 'expiry.delayed') !== isDelayed)
     report('SESS-7', `${isDelayed ? 'does not warn' : 'warns without a reason'} that sessions may expire later`)
 }
 

@@ -12,7 +12,7 @@ import type { ConnectionId } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import type { ObservedStep } from '../step.js'
-import { isSynced, isVoting } from './contacts.js'
+import { isSynced, isVoting } from '../members.js'
 
 type Source = { readonly connection: ConnectionId } | { readonly learner: ServerId }
 

@@ -11,6 +11,7 @@ import type { SessionId } from '../../../src/service/session.js'
 import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import type { WorldStep } from '../../world/world-hooks.js'
 import { KnownTerms } from '../terms.js'
+import { hasFired } from '../step.js'
 
 /** What a leader has exchanged with one learner since its last NEWLEADER. Times are on the leader's monotonic clock. */
 export class LearnerRecord {
@@ -56,7 +57,7 @@ export class SenderMemory {
     if (after.service !== before.service) this.active.clear()
     this.terms.observe(step)
     this.receiveFromClient(step)
-    if (event.kind === 'TimerFired' && event.timer === 'session.expiry') this.recordExpiries(step)
+    if (hasFired(step, 'session.expiry')) this.recordExpiries(step)
     if (event.kind === 'Received' && event.side === 'learner')
       this.receiveFromLearner(event.from, event.packet, now.monotonicMs)
     if (event.kind !== 'Notified') return

@@ -14,6 +14,7 @@ import { lengthOf } from '../../../src/service/watchers.js'
 import { violatedInvariants } from './invariant.js'
 import type { ObservedStep } from '../step.js'
 import { expectAtMost, expectEqual, sumOf } from '../step.js'
+import { hasPersisted, sentBy } from '../effects.js'
 
 export class ResourceCheck {
   private readonly paused = new Set<ConnectionId>()
@@ -65,7 +66,7 @@ export class ResourceCheck {
   private checkForwarding(step: ObservedStep): void {
     const { after, before, effects, event } = step
     let requests = 0
-    for (const packet of effects.values().flatMap((effect) => (effect.kind === 'Send' ? [effect.packet] : []))) {
+    for (const packet of sentBy(effects)) {
       const op = packet.type === 'REQUEST' ? packet.request.request.op : undefined
       // The upgrade of a local session precedes its request.
       if (op !== undefined && op !== 'createSession') requests += 1
@@ -233,7 +234,7 @@ const checkResponseBatch = (step: ObservedStep): void => {
 /** Checks the number of transactions that one step applies. Each costs at least one unit of credit. */
 const checkApplied = (step: ObservedStep): void => {
   const { before, after, config, effects } = step
-  if (effects.some((effect) => effect.kind === 'Persist' && effect.durable.kind === 'Snapshot')) return
+  if (hasPersisted(effects, 'Snapshot')) return
   const { length } = between(before.peer.history, before.lastProcessed, after.lastProcessed)
   expectAtMost(step, 'transactions applied in one step', length, config.limits.applyCredit)
 }

@@ -9,7 +9,9 @@ import type { ServerEffect } from '../../../src/server/effect.js'
 import { showValue } from '../../world/differences.js'
 import { pick } from '../../world/random.js'
 import type { Copy, Trial } from './trial.js'
-import { appendedBy, CREATE_SESSION, hasLogged, isReadyLeader, syncedOf } from './trial.js'
+import { CREATE_SESSION, isReadyLeader } from './trial.js'
+import { syncedOf } from '../members.js'
+import { appendedBy, hasLogged } from '../effects.js'
 
 /** No client of a world uses this path. */
 const PATH = '/trial'

@@ -5,7 +5,8 @@ import { RESERVED_EPOCH } from '../../../src/server/peers/claims.js'
 import type { Server } from '../../../src/server/state.js'
 import { pick } from '../../world/random.js'
 import type { Trial } from './trial.js'
-import { hasEffect, hasLogged, isOneIn } from './trial.js'
+import { isOneIn } from './trial.js'
+import { hasEffect, hasLogged } from '../effects.js'
 
 const REACH = 1000
 const CATCH_UP = 64_000

@@ -5,7 +5,8 @@ import { showValue } from '../../world/differences.js'
 import { pick } from '../../world/random.js'
 import type { WorldStep } from '../../world/world-hooks.js'
 import type { Trial } from './trial.js'
-import { hasEffect, hasLogged, isOneIn } from './trial.js'
+import { isOneIn } from './trial.js'
+import { hasEffect, hasLogged } from '../effects.js'
 
 /** Returns whether a serving learner has applied one transaction of its leader, in a tree with only ASCII paths. */
 const hasAppliedOne = ({ after, before }: WorldStep): boolean =>

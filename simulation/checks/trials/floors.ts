@@ -8,7 +8,8 @@ import { tagOf } from '../../../src/server/peers/floors.js'
 import { showValue } from '../../world/differences.js'
 import { shuffle } from '../../world/random.js'
 import type { Bench, Copy, Trial } from './trial.js'
-import { hasLogged, isOneIn } from './trial.js'
+import { isOneIn } from './trial.js'
+import { hasLogged } from '../effects.js'
 
 interface Election {
   readonly server: Copy

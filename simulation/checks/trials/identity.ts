@@ -11,7 +11,9 @@ import { prepareHistoryId } from '../../../src/service/prepare.js'
 import { pick } from '../../world/random.js'
 import { showValue } from '../../world/differences.js'
 import type { Bench, Copy, Trial } from './trial.js'
-import { appendedBy, CREATE_SESSION, hasEffect, hasLogged, isOneIn, isReadyLeader, syncedOf } from './trial.js'
+import { CREATE_SESSION, isOneIn, isReadyLeader } from './trial.js'
+import { syncedOf } from '../members.js'
+import { appendedBy, hasEffect, hasLogged } from '../effects.js'
 
 const RESTORE_EPOCH = 12
 const RESTORED = `restored-${RESTORE_EPOCH}-0123abcd-4567cdef`

@@ -16,7 +16,9 @@ import { showValue } from '../../world/differences.js'
 import { reconfigurableMemberOf } from '../../world/options.js'
 import { pick, shuffle } from '../../world/random.js'
 import type { Bench, Copy, Trial } from './trial.js'
-import { appendedBy, CREATE_SESSION, hasEffect, isOneIn, isReadyLeader, syncedOf } from './trial.js'
+import { CREATE_SESSION, isOneIn, isReadyLeader } from './trial.js'
+import { syncedOf } from '../members.js'
+import { appendedBy, hasEffect } from '../effects.js'
 
 const CURRENT = { ensembleId: 'ours', history: { id: '' } } as const
 

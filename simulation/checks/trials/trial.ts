@@ -1,18 +1,17 @@
 /** What a trial works with: a copy of one server, and the events of its peers. */
 import type { ServerId } from '../../../src/core/configuration.js'
-import type { Entry, Notification } from '../../../src/core/message.js'
+import type { Notification } from '../../../src/core/message.js'
 import * as Core from '../../../src/core/peer.js'
 import { MAX_COUNTER } from '../../../src/core/zxid.js'
 import type { ServerConfig } from '../../../src/server/config.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import type { Notified, Now, ServerEvent } from '../../../src/server/event.js'
-import type { LogEvent } from '../../../src/server/log-event.js'
 import type { Server } from '../../../src/server/state.js'
 import type { WriteRequest } from '../../../src/service/request.js'
-import type { Transaction } from '../../../src/service/transaction.js'
 import type { Program } from '../../world/machines/node.js'
 import type { Random } from '../../world/random.js'
 import type { WorldStep } from '../../world/world-hooks.js'
+import { syncedOf } from '../members.js'
 
 export interface Trial {
   /** Returns whether the trial can start from this step. It runs for every step, so it must be cheap. */
@@ -71,10 +70,6 @@ const SESSION = (0x7fn << 56n) | 1n
 
 export const CREATE_SESSION: WriteRequest = { op: 'createSession', timeoutMs: 4000 }
 
-/** Returns the ids of a leader's synchronized learners. */
-export const syncedOf = ({ peer: { role } }: Server): readonly ServerId[] =>
-  role.kind === 'Leading' ? role.learners.filter(({ stage }) => stage.kind === 'Synced').map(({ id }) => id) : []
-
 const forwarderOf = (server: Server): ServerId | undefined =>
   syncedOf(server).find((learner) => server.peer.configuration.lastSeen.members.some(({ id }) => id === learner))
 
@@ -89,16 +84,6 @@ export const isReadyLeader = ({ after, config, event }: WorldStep): boolean =>
   after.deferred.length === 0 &&
   forwarderOf(after) !== undefined &&
   (Core.nextZxid(config.core, after.peer)?.counter ?? MAX_COUNTER) < MAX_COUNTER - SPARE_ZXIDS
-
-/** Returns the entries that the effects append to the log. */
-export const appendedBy = (effects: readonly ServerEffect[]): readonly Entry<Transaction>[] =>
-  effects.flatMap((each) => (each.kind === 'Persist' && each.durable.kind === 'Append' ? each.durable.entries : []))
-
-export const hasEffect = (effects: readonly ServerEffect[], kind: ServerEffect['kind']): boolean =>
-  effects.some((each) => each.kind === kind)
-
-export const hasLogged = (effects: readonly ServerEffect[], event: LogEvent): boolean =>
-  effects.some((each) => each.kind === 'Log' && each.line[2] === event)
 
 /** Returns true in one of `count` calls, on average. */
 export const isOneIn = (random: Random, count: number): boolean => random.below(count) === 0

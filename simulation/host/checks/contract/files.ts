@@ -12,6 +12,7 @@ import { historyFilesOf, zooCfgOf } from '../../ensemble/installation.js'
 import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 import type { Context } from './context.js'
 import { entriesAfter } from './logs.js'
+import { hasEffect } from '../../../checks/effects.js'
 
 /** The defaults in docs/configuration.md. */
 const DEFAULTS = { snapCount: 100_000, snapSizeLimitInKb: 524_288, 'autopurge.snapRetainCount': 3 }
@@ -112,7 +113,7 @@ export class FileCheck implements HostHooks {
   private checkSnapshot(life: Life, { after, before, core, effects }: HostStep): void {
     const { logs, report } = this.context
     const applied = after.database.lastProcessed
-    const isSaved = effects.some(({ kind }) => kind === 'SaveSnapshot')
+    const isSaved = hasEffect(effects, 'SaveSnapshot')
     const installed = core.flatMap((each) => each.effects).findLast((effect) => effect.kind === 'InstallSnapshot')
     const since = installed?.zxid ?? life.snapshot
     life.snapshot = isSaved ? applied : since

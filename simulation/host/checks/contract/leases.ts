@@ -9,15 +9,13 @@ import type { Packet } from '../../../../src/server/packet.js'
 import { syncLimitMsOf } from '../../../world/timeouts.js'
 import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 import type { Context } from './context.js'
+import { TOLERANCE_MS } from '../../../checks/knowledge/contacts.js'
 
 /** For each PING with a grant, the latest start and the duration of the lease that it allows. The key names the PING. */
 export type Grants = Map<string, { readonly fromMs: number; readonly durationMs: number }>
 
 /** The leader's clock is in the counter of a PING. */
 const keyOf = (leader: ServerId, learner: ServerId, stamp: number): string => `${leader} ${learner} ${stamp}`
-
-/** Covers the rounding of floating-point times. */
-const TOLERANCE_MS = 0.001
 
 export class LeaseCheck implements HostHooks {
   /** The latest time at which, as far as this process can know, a quorum followed it or its leader. */

@@ -33,6 +33,10 @@ export interface Recovered {
   readonly database: Database
 }
 
+/** Returns the zxid of the state machine with which a server starts. */
+export const lastApplied = ({ base, delivered = 0, entries }: DurableState<Transaction>): Zxids.Zxid =>
+  Sequences.at(entries, delivered - 1)?.zxid ?? base
+
 /** Returns the disk of a new server. It cannot know that it has lost nothing. */
 export const newDisk = ({ empty }: Logs): PromisedDisk => ({
   durable: { acceptedEpoch: 0, currentEpoch: 0, log: empty, loss: { kind: 'Empty' }, isWiped: true },
@@ -136,8 +140,7 @@ export const findBrokenPromise = (
 ): string | undefined => {
   const found = diskOf(logs, recovered)
   if (found === undefined) return 'a log that no server has written'
-  const { base, delivered = 0, entries } = recovered.durable
-  const applied = upTo(found.log, Sequences.at(entries, delivered - 1)?.zxid ?? base)
+  const applied = upTo(found.log, lastApplied(recovered.durable))
   const label = Zxids.show(applied.zxid)
   if (!logs.isDelivered(applied)) return `a state machine at ${label}, which no server has delivered`
   if (!isStateOf(recovered.database, applied)) {

@@ -3,7 +3,7 @@
  * It must also give its core the configuration of each state that it loads (rules 1 and 5), and keep the core's state valid.
  */
 import type { Configuration } from '../../../../src/core/configuration.js'
-import type { DurableState, Effect } from '../../../../src/core/effect.js'
+import type { Effect } from '../../../../src/core/effect.js'
 import { isEnabled } from '../../../../src/core/membership.js'
 import * as Sequences from '../../../../src/core/sequence.js'
 import * as Zxids from '../../../../src/core/zxid.js'
@@ -18,6 +18,7 @@ import type { CoreStep, HostHooks, HostStep } from '../../ensemble/observe.js'
 import type { Context } from './context.js'
 import type { Log } from './logs.js'
 import { describeStateDifferences, isStateOf, lastReconfiguration, upTo } from './logs.js'
+import { lastApplied } from './promised-disk.js'
 
 type AnyEffect = Effect<Transaction> | ServerEffect
 
@@ -134,9 +135,6 @@ export class StepCheck implements HostHooks {
 
 const describeWrongState = (database: Database, delivered: Log): string =>
   `is not the result of its deliveries up to ${Zxids.show(delivered.zxid)}: ${describeStateDifferences(database, delivered)}`
-
-const lastApplied = ({ base, delivered = 0, entries }: DurableState<Transaction>): Zxids.Zxid =>
-  Sequences.at(entries, delivered - 1)?.zxid ?? base
 
 /** Returns whether the configuration has the zxid and quorums of the log's last reconfiguration, or both are absent. */
 const isReadFrom = (log: Log | undefined, configuration: Configuration | undefined): boolean => {
