@@ -9,7 +9,9 @@ import { type Log, logAtLevel } from '../host/runtime/log.js'
 import { showStorageError, type StorageError, toStorageError } from '../storage/error.js'
 import { deliverCommitted, type StartState } from '../storage/recovery/recovery.js'
 import { refusesMembers } from '../storage/recovery/recovery-cases.js'
-import { openStorage, type Storage, type StorageEvents, type StorageOptions } from '../storage/storage.js'
+import { openStorage } from '../storage/open.js'
+import type { StorageEvents } from '../storage/running/write-queue.js'
+import type { Storage, StorageOptions } from '../storage/storage.js'
 import type { Superblock } from '../storage/superblock/superblock.js'
 
 /**

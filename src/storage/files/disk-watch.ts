@@ -5,6 +5,7 @@
 import type { Limits } from '../../configuration/limits.js'
 import type { LogAtLevel } from '../../host/runtime/log.js'
 import type { File, FileSystem } from '../../host/file-system.js'
+import type { Lock } from '../../host/lock.js'
 import { ioFailure } from './file-operations.js'
 import { Peak } from '../../admin/meter.js'
 
@@ -76,6 +77,13 @@ export const watchedFileSystem = (inner: FileSystem, watch: DiskWatch): FileSyst
   rename: (from, to) => watch.track('rename', from, inner.rename(from, to)),
   remove: (path) => watch.track('remove', path, inner.remove(path)),
   syncDirectory: (directory) => watch.track('fsync', directory, inner.syncDirectory(directory)),
+})
+
+/** Returns a lock whose operations `watch` times. */
+export const watchedLock = (inner: Lock, directory: string, watch: DiskWatch): Lock => ({
+  ...inner,
+  check: () => watch.track('check the lock', directory, inner.check()),
+  release: () => watch.track('release the lock', directory, inner.release()),
 })
 
 const watchedFile = (file: File, watch: DiskWatch): File => ({

@@ -76,17 +76,6 @@ export interface LogWriterOptions {
   readonly forceSync: boolean
 }
 
-export interface LogWriter {
-  /** True from an append until the next roll. */
-  readonly isOpen: boolean
-  /** Writes the batch and, with `forceSync`, makes it durable. Its first record is `first`, and follows `previous`. */
-  readonly append: (batch: RecordBatch, first: Zxid, previous: Zxid) => Promise<void>
-  /** Makes the appended records durable. With `forceSync`, they already are. */
-  readonly sync: () => Promise<void>
-  /** Syncs and closes the current file. The next append starts a new one. */
-  readonly roll: () => Promise<void>
-}
-
 /** As in ZooKeeper, a file is extended when less than this much preallocated space remains. */
 const MARGIN_BYTES = 4096
 
@@ -98,14 +87,7 @@ interface OpenLog {
   size: number
 }
 
-/** Creates a log writer. The first append creates the first file. */
-export const makeLogWriter = (
-  fileSystem: FileSystem,
-  options: LogWriterOptions,
-  statistics: StorageStatistics,
-): LogWriter => new FileLogWriter(fileSystem, options, statistics)
-
-class FileLogWriter implements LogWriter {
+export class LogWriter {
   private current: OpenLog | undefined
   /** Stays true after a failed append, because the end of the file is then unknown. */
   private isAppending = false
@@ -116,6 +98,7 @@ class FileLogWriter implements LogWriter {
     private readonly statistics: StorageStatistics,
   ) {}
 
+  /** True from an append until the next roll. */
   get isOpen(): boolean {
     return this.current !== undefined
   }
@@ -144,10 +127,12 @@ class FileLogWriter implements LogWriter {
     this.isAppending = false
   }
 
+  /** Makes the appended records durable. With `forceSync`, they already are. */
   async sync(): Promise<void> {
     if (!this.options.forceSync) await this.current?.file.sync()
   }
 
+  /** Syncs and closes the current file. The next append starts a new one. */
   async roll(): Promise<void> {
     assert(!this.isAppending, 'a roll follows a finished append')
     const log = this.current

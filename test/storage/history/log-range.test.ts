@@ -210,7 +210,7 @@ describe('damage under a running server', () => {
     const { events, storage } = await withDamage(damage)
     for (let count = 0; count < 2; count += 1)
       expect(await storage.seekLog({ after: z(1, 1), upTo: z(3, 2) }, ANY)).toEqual(NOT_FOUND)
-    expect([events.slice(1), storage.needsSnapshot]).toEqual([isReported ? ['storage.damaged'] : [], isReported])
+    expect([events.slice(1), storage.snapshotter.isNeeded]).toEqual([isReported ? ['storage.damaged'] : [], isReported])
   })
 
   test('stops a truncation that would keep a gap', async () => {

@@ -4,7 +4,7 @@ import * as fs from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { nodeFileSystem } from '../../../src/storage/node/file-system.js'
-import { makeLogWriter, makeRecordBatch } from '../../../src/storage/log/log-writer.js'
+import { LogWriter, makeRecordBatch } from '../../../src/storage/log/log-writer.js'
 import { StorageStatistics } from '../../../src/storage/statistics.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 
@@ -36,7 +36,7 @@ it.each([
   Object.defineProperty(process, 'platform', { value: expected.platform })
   onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }))
   const options = { directory: temporaryDirectory(), preAllocBytes: 65_536, forceSync: expected.forceSync }
-  const writer = makeLogWriter(nodeFileSystem, options, new StorageStatistics())
+  const writer = new LogWriter(nodeFileSystem, options, new StorageStatistics())
   const batch = makeRecordBatch()
   batch.add(Uint8Array.of(1))
   await writer.append(batch, zxid(1, 1), ZERO)

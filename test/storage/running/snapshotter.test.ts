@@ -60,10 +60,10 @@ describe('a skipped snapshot', () => {
     const { storage, append } = await open(makeDisk())
     await append(entries(1, 1, 4))
     storage.saveSnapshot(Zxids.zxid(1, 2), databaseAt(Zxids.zxid(1, 2)))
-    storage.needsSnapshot = true
+    storage.snapshotter.isNeeded = true
     storage.saveSnapshot(Zxids.zxid(1, 4), databaseAt(Zxids.zxid(1, 4)))
     await storage.close()
-    expect(storage.needsSnapshot).toBe(true)
+    expect(storage.snapshotter.isNeeded).toBe(true)
   })
 })
 
@@ -75,9 +75,9 @@ test.each([
   async (occasion, isStillNeeded) => {
     const { storage, append } = await open(makeDisk())
     await append(entries(1, 1, 2))
-    storage.needsSnapshot = true
+    storage.snapshotter.isNeeded = true
     storage.recordCommitted({ ...committedAt(Zxids.zxid(1, 2)), occasion })
     await storage.close()
-    expect(storage.needsSnapshot).toBe(isStillNeeded)
+    expect(storage.snapshotter.isNeeded).toBe(isStillNeeded)
   },
 )

@@ -66,7 +66,7 @@ describe('a snapshot from the leader', () => {
     receive(each, DATABASE)
     await append(entries(1, 2, 2 + limits.snapshotRetryRecords))
     for (let round = 0; round < 20; round += 1) await append([])
-    expect([storage.statistics.snapshots, storage.needsSnapshot]).toEqual([0, true])
+    expect([storage.statistics.snapshots, storage.snapshotter.isNeeded]).toEqual([0, true])
   })
 
   it('pauses the socket while the disk is behind', async () => {

@@ -20,8 +20,9 @@ import { StorageFailure, toStorageError } from '../../../src/storage/error.js'
 import type { FileSystem } from '../../../src/host/file-system.js'
 import type { SnapshotSource } from '../../../src/storage/snapshots/incoming-snapshot.js'
 import type { Lock } from '../../../src/host/lock.js'
-import type { OpenedStorage, StorageHost, StorageOptions } from '../../../src/storage/storage.js'
-import { openStorage } from '../../../src/storage/storage.js'
+import type { StorageOptions } from '../../../src/storage/storage.js'
+import type { OpenedStorage, StorageHost } from '../../../src/storage/open.js'
+import { openStorage } from '../../../src/storage/open.js'
 import {
   BLANK,
   decodeSuperblock,
