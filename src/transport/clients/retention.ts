@@ -5,12 +5,12 @@
  * charge for such data is the smaller of two bounds: its size, and the bytes that have left the tree since the oldest
  * response began. Readers of data that stays in the tree thus cost nothing, and readers of one old value pay for it once.
  */
-import { sizeOf } from '../server/replies.js'
-import type { Reason } from '../server/reason.js'
-import { MAX_PACKED_BYTES } from '../service/packed.js'
-import type { MultiReadResult, MultiResult, Reply, ResponseBody } from '../service/response.js'
-import type { Budget } from './budget.js'
-import type { Closable } from './connection.js'
+import { sizeOf } from '../../server/replies.js'
+import type { Reason } from '../../server/reason.js'
+import { MAX_PACKED_BYTES } from '../../service/packed.js'
+import type { MultiReadResult, MultiResult, Reply, ResponseBody } from '../../service/response.js'
+import type { Budget } from '../budget.js'
+import type { Closable } from '../connection.js'
 
 /** The memory that one response references. */
 export interface Retained {

@@ -1,11 +1,11 @@
 // Tests the charge for the memory that unfinished responses keep alive, and which readers it evicts.
 import { expect, it } from 'vitest'
-import { MAX_PACKED_BYTES } from '../../src/service/packed.js'
-import type { MultiReadResult, Reply } from '../../src/service/response.js'
-import { makeBudgets } from '../../src/transport/connection.js'
-import { retainedBy, Retention } from '../../src/transport/retention.js'
-import { CountedNames } from '../support/counted-names.js'
-import { replyOf } from './support.js'
+import { MAX_PACKED_BYTES } from '../../../src/service/packed.js'
+import type { MultiReadResult, Reply } from '../../../src/service/response.js'
+import { makeBudgets } from '../../../src/transport/connection.js'
+import { retainedBy, Retention } from '../../../src/transport/clients/retention.js'
+import { CountedNames } from '../../support/counted-names.js'
+import { replyOf } from '../support.js'
 
 const VALUE_BYTES = 100_000
 const LIMIT_BYTES = 10.5 * VALUE_BYTES
