@@ -2,9 +2,8 @@
  * Frames that wait to be decoded. An object per frame would take many times the memory of a small frame, so the queue
  * keeps the frames of one socket read together, as they have arrived.
  */
+import { PREFIX_BYTES } from './frame.js'
 import { intAt } from './jute.js'
-
-const PREFIX_BYTES = 4
 
 /** The memory that a `Run` takes besides its bytes. */
 const RUN_OVERHEAD_BYTES = 256

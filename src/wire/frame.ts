@@ -62,7 +62,7 @@ export class StreamBuffer {
   }
 }
 
-const PREFIX = 4
+export const PREFIX_BYTES = 4
 
 /** A shorter chunk is copied instead of held, because `pending` does not count the overhead of each held array. */
 const MIN_HELD_BYTES = 8192
@@ -119,16 +119,16 @@ export class FrameSplitter {
   private cut(bytes: Uint8Array): Either<WireError, readonly Uint8Array[]> {
     const frames: Uint8Array[] = []
     let offset = 0
-    while (bytes.length - offset >= PREFIX) {
+    while (bytes.length - offset >= PREFIX_BYTES) {
       const length = intAt(bytes, offset)
       if (length < 0) return left(wireError('BadLength', 'frame length', offset))
       if (length > this.nextMaximum) return left({ ...wireError('TooLong', 'frame length', offset), length })
-      if (bytes.length - offset < PREFIX + length) break
-      frames.push(new Uint8Array(bytes.buffer, bytes.byteOffset + offset + PREFIX, length))
+      if (bytes.length - offset < PREFIX_BYTES + length) break
+      frames.push(new Uint8Array(bytes.buffer, bytes.byteOffset + offset + PREFIX_BYTES, length))
       this.nextMaximum = this.maximumLength
-      offset += PREFIX + length
+      offset += PREFIX_BYTES + length
     }
-    this.expectedBytes = bytes.length - offset < PREFIX ? 0 : PREFIX + intAt(bytes, offset)
+    this.expectedBytes = bytes.length - offset < PREFIX_BYTES ? 0 : PREFIX_BYTES + intAt(bytes, offset)
     // The returned frames now own the buffer's memory.
     if (offset > 0 && this.buffer.length > 0) this.buffer = new StreamBuffer()
     this.buffer.keep(bytes, offset)
