@@ -4,16 +4,11 @@ import type { WatchedEvent, Watcher } from '../watches.js'
 import type { Client, NodeContent, ReadOptions } from './client.js'
 import type { RequestOptions } from './options.js'
 import type { ApplicationSession } from './application-session.js'
+import { isTransient, RETRY_MS } from './retry.js'
 import { validate } from './signatures.js'
 import { stoppable } from './stoppable.js'
 
 type Nodes = ReturnType<Client['follow']>
-
-/** The pause after a request that failed for a transient reason. */
-export const RETRY_MS = 100
-
-/** Returns whether a later attempt of the failed request can succeed in the same session. */
-export const isTransient = (error: unknown): boolean => isError(error, 'CONNECTIONLOSS', 'SESSIONMOVED', 'THROTTLEDOP')
 
 /**
  * Returns the generator for `Client.follow`. The generator acquires no resources until `next` is first called.

@@ -1,10 +1,16 @@
-/** The steps that recipes share to continue after a failed request. */
+/** The recipes' retry policy: which failures to repeat, after which pause, and how often. */
 import { isError, ZooKeeperError } from '../error.js'
 import type { ApplicationSession } from './application-session.js'
 import type { Client } from './client.js'
-import { isTransient, RETRY_MS } from './follow.js'
 import { operation } from './operation.js'
 import type { RequestOptions } from './options.js'
+import { sleep } from './waits.js'
+
+/** The pause after a request that failed for a transient reason. */
+export const RETRY_MS = 100
+
+/** Returns whether a later attempt of the failed request can succeed in the same session. */
+export const isTransient = (error: unknown): boolean => isError(error, 'CONNECTIONLOSS', 'SESSIONMOVED', 'THROTTLEDOP')
 
 /** Repeats an action, after a pause, until it succeeds or fails for a reason that is not transient. */
 export const retry = async <A>(action: () => Promise<A>, wait: (error: unknown) => Promise<void>): Promise<A> => {
@@ -20,16 +26,7 @@ export const retry = async <A>(action: () => Promise<A>, wait: (error: unknown) 
 
 /** Waits before a retry, but not beyond the signal. */
 export const pause = ({ abortListeners, transport }: ApplicationSession, signal?: AbortSignal): Promise<void> =>
-  new Promise((resolve) => {
-    const end = (): void => {
-      cancelTimer()
-      abortListeners.remove(signal, end)
-      resolve()
-    }
-    const cancelTimer = transport.setTimer(RETRY_MS, end)
-    abortListeners.add(signal, end)
-    if (signal?.aborted === true) end()
-  })
+  sleep(transport.setTimer, RETRY_MS, signal, abortListeners)
 
 /**
  * Resolves once no earlier write of the session is in flight, even on an old connection. The response to a later write,

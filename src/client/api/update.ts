@@ -11,9 +11,17 @@ import type { Data } from '../requests.js'
 import { bytesOf } from '../requests.js'
 import type { ApplicationSession } from './application-session.js'
 import type { Client, NodeContent, UpdateOptions } from './client.js'
-import { isTransient } from './follow.js'
 import type { RequestOptions } from './options.js'
-import { flushWrites, ignoring, MAX_LOST_WRITES, mayBeOversized, oversizedError, pause, retry } from './retry.js'
+import {
+  flushWrites,
+  ignoring,
+  isTransient,
+  MAX_LOST_WRITES,
+  mayBeOversized,
+  oversizedError,
+  pause,
+  retry,
+} from './retry.js'
 import { validateChanged } from './signatures.js'
 import type { Stat } from './stat.js'
 

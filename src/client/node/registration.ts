@@ -6,12 +6,22 @@
  */
 import { parentOf } from '../../service/path.js'
 import type { Client } from '../api/client.js'
-import { isTransient, RETRY_MS } from '../api/follow.js'
-import { flushWrites, ignoring, MAX_LOST_WRITES, mayBeOversized, oversizedError, retry } from '../api/retry.js'
+import {
+  flushWrites,
+  ignoring,
+  isTransient,
+  MAX_LOST_WRITES,
+  mayBeOversized,
+  oversizedError,
+  retry,
+  RETRY_MS,
+} from '../api/retry.js'
 import { data as dataRule, path as pathRule } from '../api/signatures.js'
+import { sleep } from '../api/waits.js'
 import { isError, ZooKeeperError } from '../error.js'
 import type { CreateOptions, Data } from '../requests.js'
 import { createRules } from '../requests.js'
+import { timerOf } from '../shell/transport.js'
 import { abortSignal, callback, checkArguments, optionsOf } from '../validation.js'
 import { nodeClock } from './node-clock.js'
 import { retainSession } from './retained-session.js'
@@ -129,7 +139,7 @@ const pauseOf =
   ({ onRetry }: Run) =>
   (error: unknown): Promise<void> => {
     onRetry(error)
-    return new Promise((resolve) => nodeClock.setTimeout(resolve, RETRY_MS))
+    return sleep(timerOf(nodeClock), RETRY_MS)
   }
 
 /** Creates the node whenever it is missing, until the session ends or the signal aborts. */

@@ -9,11 +9,12 @@
 import type { ApplicationSession } from '../api/application-session.js'
 import type { Client } from '../api/client.js'
 import { SessionClient } from '../api/session-client.js'
+import { sleep, waitForNextState } from '../api/waits.js'
 import { isError, ZooKeeperError } from '../error.js'
+import { timerOf } from '../shell/transport.js'
 import { nodeClock } from './node-clock.js'
 import type { OpenSession } from './sessions.js'
 import { runInSessions } from './sessions.js'
-import { waitForNextState, waitForTime } from './waits.js'
 
 interface Owner {
   readonly client: Client
@@ -58,7 +59,7 @@ const watchOutages = async (owner: Owner, session: ApplicationSession, signal: A
     const outage = AbortSignal.any([signal, changed.signal])
     onRetry(new ZooKeeperError('CONNECTIONLOSS', 'unsent', { path, reason: session.lastProblem }))
     // An election must not cost every registration a second session.
-    await waitForTime(nodeClock.nowMs() + session.timeoutMs, outage)
+    await sleep(timerOf(nodeClock), session.timeoutMs, outage)
     await runInSessions(open, (witness, stop) => resumeOrClose(owner, witness, stop), { signal: outage, onRetry })
   }
 }

@@ -3,10 +3,11 @@ import { inspect } from 'node:util'
 import type { Client } from '../api/client.js'
 import { LockDeletedError } from '../api/lock.js'
 import { SessionClient } from '../api/session-client.js'
+import { sleep, waitForNextState } from '../api/waits.js'
 import { isError, ZooKeeperError } from '../error.js'
+import { timerOf } from '../shell/transport.js'
 import { abortSignal, callback, checkArguments, optionsOf } from '../validation.js'
 import { nodeClock } from './node-clock.js'
-import { waitForNextState, waitForTime } from './waits.js'
 
 /** Returns a client with a new session, as in `(signal) => connect(hosts, { signal })`. The caller closes it. */
 export type OpenSession = (signal: AbortSignal) => Client | Promise<Client>
@@ -64,7 +65,7 @@ export const runInSessions = async (
   while (!shutdown.aborted) {
     const nextStartMs = nodeClock.nowMs() + MIN_INTERVAL_MS
     await runOnce(openNew, work, shutdown, guarded(onRetry))
-    await waitForTime(nextStartMs, shutdown)
+    await sleep(timerOf(nodeClock), Math.max(0, nextStartMs - nodeClock.nowMs()), shutdown)
   }
 }
 

@@ -74,14 +74,19 @@ export const transportOver = (
     adopt: (channel) => {
       if (channel instanceof ClientSession) channel.redirect({ network, servers, config })
     },
-    setTimer: (afterMs, run) => {
-      const timer = afterMs <= MAX_TIMER_MS ? clock.setTimeout(run, afterMs) : undefined
-      return () => clock.clearTimeout(timer)
-    },
+    setTimer: timerOf(clock),
     defer: (task) => void clock.setImmediate(task),
     reportError,
   }
 }
+
+/** Returns a `setTimer` on this clock. A delay that is too long for one timer never elapses. */
+export const timerOf =
+  (clock: Clock): ClientTransport['setTimer'] =>
+  (afterMs, run) => {
+    const timer = afterMs <= MAX_TIMER_MS ? clock.setTimeout(run, afterMs) : undefined
+    return () => clock.clearTimeout(timer)
+  }
 
 /** Parses the `sasl` credential as `user:password`. Unlike other schemes, SASL runs during the handshake. */
 const saslOf = (credentials: readonly ClientCredential[] = []): Credentials | undefined => {

@@ -7,8 +7,7 @@ import { toServer } from '../../connect-string.js'
 import { ZooKeeperError } from '../../error.js'
 import type { ClientOperation } from '../../protocol.js'
 import type { ApplicationSession } from '../application-session.js'
-import { isTransient } from '../follow.js'
-import { pause, retry } from '../retry.js'
+import { isTransient, pause, retry } from '../retry.js'
 
 export const MAX_IN_FLIGHT = 16
 /**

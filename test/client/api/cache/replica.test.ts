@@ -4,7 +4,7 @@ import { BATCH_READS, MAX_IN_FLIGHT } from '../../../../src/client/api/cache/bat
 import { EventFeed } from '../../../../src/client/api/cache/event-feed.js'
 import { STAT_BYTES } from '../../../../src/client/api/cache/refresh.js'
 import { AUDIT_MS, AUDIT_NODES, Replica } from '../../../../src/client/api/cache/replica.js'
-import { RETRY_MS } from '../../../../src/client/api/follow.js'
+import { RETRY_MS } from '../../../../src/client/api/retry.js'
 import type { ErrorName } from '../../../../src/service/error.js'
 import type { Request } from '../../../../src/service/request.js'
 import type { ResponseBody } from '../../../../src/service/response.js'
