@@ -3,7 +3,7 @@
  * purges. The steps on the disk are in history/cleaning.ts.
  *
  * Invariants:
- * - Each change is a barrier, and checks the lock before it deletes a file.
+ * - Each change is a barrier, and checks the lock before it deletes a log or a snapshot.
  * - No open log and no pending snapshot continues a discarded history.
  * - A truncation removes no recorded commit. A snapshot that lacks one keeps the old files aside (RECV-15.3).
  */

@@ -6,7 +6,7 @@
  *
  * Invariants:
  * - The durable state is a prefix of the requested operations.
- * - `reported` ≤ `requested`, and they are equal while the queue is idle.
+ * - `reported` ≤ `requested`, and they are equal while the queue is open and idle.
  * - After a failure or `close`, no operation joins the queue, and no token is reported.
  */
 import type { Token } from '../../core/effect.js'
