@@ -15,12 +15,14 @@ import { renderNarrative } from '../world/reports/narrative.js'
 import type { Violation } from '../world/state.js'
 import { LOSS_EXCUSES } from './checks/contract/old-disks.js'
 import { runSolo } from './checks/storage/solo.js'
+import { tryClient } from './clients/recipes/trials.js'
 import { Ensemble } from './ensemble/ensemble.js'
 import { EventLoop, TooLong } from './system/event-loop.js'
 import type { Excuse } from './ensemble/excuses.js'
 import { MemberOperator } from './operator/member-operator.js'
 import { PROCEDURES, type Procedures } from './operator/procedures.js'
 import { Bench, type Trials } from './ports/bench.js'
+import { tryPacedLink } from './ports/paced-link.js'
 import { tryPorts } from './ports/trials.js'
 import { SimulatedNetwork } from './system/network.js'
 import { RunLog } from './ensemble/run-log.js'
@@ -80,10 +82,9 @@ export const runHostSchedule = async (
     if (verdict.kind === 'Inconclusive') log.report('UNKNOWN', verdict.why)
   }
   const own = { log, loop, servers: ensemble.servers.map(({ id }) => id) }
-  const trials =
-    log.violation === undefined && schedule.triesPorts ? await runPortTrials(schedule.seed, patch) : undefined
+  const trials = log.violation === undefined ? await findFailedTrial(schedule, patch, checks) : undefined
   const { descriptions, workload } = runner
-  const report = reportOf(trials?.log.violation === undefined ? own : trials, descriptions)
+  const report = reportOf(trials ?? own, descriptions)
   const executed = { ...schedule, commands: schedule.commands.slice(0, descriptions.length) }
   const { excused, reached } = log
   return {
@@ -117,6 +118,33 @@ export const runPortTrials = async (seed: number, patch?: HostPatch, trials?: Tr
   const bench = new Bench(loop, log, patch)
   await play({ log, loop }, () => tryPorts(bench, trials))
   return { log, loop, servers: bench.ensemble.servers.map(({ id }) => id) }
+}
+
+/** Runs a trial on its own clock. */
+export const runTrial = async (seed: number, trial: (loop: EventLoop, log: RunLog) => Promise<void>): Promise<Run> => {
+  const loop = new EventLoop(seed)
+  const log = new RunLog(loop)
+  await play({ log, loop }, () => trial(loop, log))
+  return { log, loop, servers: [1] }
+}
+
+/** Runs the trials that follow the schedule, until one fails. A selection of checks keeps only those of the ports. */
+const findFailedTrial = async (
+  schedule: HostSchedule,
+  patch?: HostPatch,
+  checks?: HostCheckSelection,
+): Promise<Run | undefined> => {
+  const { final, recipes, seed, triesPorts } = schedule
+  const ofPorts = triesPorts && (() => runPortTrials(seed, patch))
+  const others = [
+    (triesPorts ?? final) && (() => runTrial(seed, tryPacedLink)),
+    recipes && (() => runTrial(seed, (loop, log) => tryClient(loop, log, schedule))),
+  ]
+  for (const trial of checks === undefined ? [ofPorts, ...others] : [ofPorts]) {
+    const run = await trial?.()
+    if (run?.log.violation !== undefined) return run
+  }
+  return undefined
 }
 
 const reportOf = ({ log: { items, violation }, loop, servers }: Run, commands: readonly string[]): RunReport => ({

@@ -71,7 +71,7 @@ export class Pacer {
   private receiptBytes = -Infinity
 
   constructor(
-    private readonly connection: Connection,
+    private readonly connection: Pick<Connection, 'setHeldOutput' | 'write' | 'writeBytes' | 'writtenBytes'>,
     private readonly options: PacerOptions,
   ) {
     this.queueMs = options.queueMs

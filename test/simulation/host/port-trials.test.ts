@@ -1,12 +1,16 @@
 /** Shows the trials of the ports bugs that they must report, and variations that they must accept. */
-import { expect, it } from 'vitest'
+import { afterEach, expect, it, vi } from 'vitest'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
 import { TIGHT } from '../../../simulation/host/ports/bench.js'
+import { tryPacedLink } from '../../../simulation/host/ports/paced-link.js'
 import { TRIALS } from '../../../simulation/host/ports/trials.js'
-import { runHostSchedule, runPortTrials } from '../../../simulation/host/run-schedule.js'
+import { runHostSchedule, runPortTrials, runTrial } from '../../../simulation/host/run-schedule.js'
 import type { HostSchedule } from '../../../simulation/host/schedule/schedule.js'
 import { limits } from '../../../src/configuration/limits.js'
+import { Pacer } from '../../../src/transport/pacer.js'
 import { onEvents, withLimits } from './tampering.js'
+
+afterEach(() => void vi.restoreAllMocks())
 
 const idle: HostSchedule = {
   level: 'host',
@@ -70,4 +74,10 @@ it('reports BCAST-8 only if the quorum port exaggerates a delay', { tags: 'gate'
   )
   expect((await runHostSchedule(busy, exaggerating)).violation?.clause).toBe('BCAST-8')
   expect((await runHostSchedule(busy)).violation).toBeUndefined()
+})
+
+it('reports PORTS on a paced link only if a pause does not withhold receipts', async () => {
+  expect((await runTrial(1, tryPacedLink)).log.violation).toBeUndefined()
+  vi.spyOn(Pacer.prototype, 'pauseInput').mockReturnValue()
+  expect((await runTrial(1, tryPacedLink)).log.violation?.clause).toBe('PORTS')
 })

@@ -4,9 +4,11 @@
  * @module-tag gate
  */
 import { afterEach, expect, it, vi } from 'vitest'
-import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
+import { tryClient } from '../../../simulation/host/clients/recipes/trials.js'
+import { runHostSchedule, runTrial } from '../../../simulation/host/run-schedule.js'
 import { RECIPES, type Recipe } from '../../../simulation/host/schedule/schedule.js'
 import { AbortListeners } from '../../../src/client/api/abort-listeners.js'
+import { ApplicationSession } from '../../../src/client/api/application-session.js'
 import { View } from '../../../src/client/api/cache/view.js'
 import { SessionClient } from '../../../src/client/api/session-client.js'
 import { isError, ZooKeeperError } from '../../../src/client/error.js'
@@ -15,17 +17,22 @@ import { WatchTable } from '../../../src/client/watches.js'
 
 afterEach(() => void vi.restoreAllMocks())
 
+/** A selection of checks, even an empty one, omits the trials, which would report some bugs first. */
 const run = (recipes: readonly Recipe[], seed: number) =>
-  runHostSchedule({
-    level: 'host',
-    seed,
-    voters: 1,
-    observers: 0,
-    settings: [],
-    commands: [],
-    recipes,
-    losesResponses: true,
-  })
+  runHostSchedule(
+    {
+      level: 'host',
+      seed,
+      voters: 1,
+      observers: 0,
+      settings: [],
+      commands: [],
+      recipes,
+      losesResponses: true,
+    },
+    undefined,
+    {},
+  )
 
 /** A test stops at the first seed that suffices. */
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]
@@ -132,5 +139,42 @@ it.each<readonly [string, string, Recipe, () => void]>([
   inject()
   let found: string | undefined
   for (const seed of SEEDS) found ??= (await run([recipe], seed)).violation?.clause
+  expect(found).toBe(clause)
+})
+
+const runTrials = async (seed: number): Promise<string | undefined> =>
+  (await runTrial(seed, (loop, log) => tryClient(loop, log, { seed, losesResponses: true }))).log.violation?.clause
+
+it('accepts the real client in a trial', async () => {
+  expect(await runTrials(1)).toBeUndefined()
+})
+
+it.each<readonly [string, string, () => void]>([
+  [
+    'CLIENT-CALL',
+    'ignores the option container',
+    () =>
+      wrap(client, 'create', (create, [path, data, options]) => create(path, data, { ...options, container: false })),
+  ],
+  [
+    'CLIENT-CALL',
+    'hides a refusal',
+    () => wrap(client, 'setAcl', (setAcl, values) => setAcl(...values).catch(() => ({}))),
+  ],
+  [
+    'STUCK-LOCK',
+    'gives up its place in a queue',
+    () =>
+      wrap(client, 'lock', (lock, values) =>
+        lock(...values)
+          .then((first) => first.release())
+          .then(() => lock(...values)),
+      ),
+  ],
+  ['CLIENT-SESSION', 'keeps its old addresses', () => wrap(ApplicationSession.prototype, 'redirect', () => undefined)],
+])('reports %s in a trial if the client %s', async (clause, _, inject) => {
+  inject()
+  let found: string | undefined
+  for (const seed of SEEDS) found ??= await runTrials(seed)
   expect(found).toBe(clause)
 })

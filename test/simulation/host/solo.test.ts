@@ -1,16 +1,19 @@
 /** A solo run accepts the production storage, and reports bugs that are injected below it. */
 import { basename } from 'node:path'
-import { expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { runSolo } from '../../../simulation/host/checks/storage/solo.js'
 import type { StoragePatch } from '../../../simulation/host/checks/storage/storage-process.js'
 import type { File, FileSystem } from '../../../src/host/file-system.js'
+import { FrozenFile } from '../../../src/storage/inspection/frozen-file.js'
+
+afterEach(() => void vi.restoreAllMocks())
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]
 
 /** Returns the clause of the first violation. */
-const search = async (patch?: StoragePatch): Promise<string | undefined> => {
+const search = async (patch?: StoragePatch, starts = 8): Promise<string | undefined> => {
   for (const seed of SEEDS) {
-    const violation = await runSolo(seed, 8, patch)
+    const violation = await runSolo(seed, starts, patch)
     if (violation !== undefined) return violation.clause
   }
   return undefined
@@ -67,4 +70,19 @@ test.each<[string, string, StoragePatch]>([
   ['SYNC-4', 'every search of the log is refused', (host) => ({ ...host, limits: { ...host.limits, connections: 0 } })],
 ])('reports %s if %s', async (clause, _, patch) => {
   expect(await search(patch)).toBe(clause)
+})
+
+test('reports RECOVERABLE if a backup does not wait for a record that is being written', async () => {
+  vi.spyOn(FrozenFile.prototype, 'completeLastRecord').mockResolvedValue()
+  expect(await search(undefined, 0)).toBe('RECOVERABLE')
+})
+
+test("reports RECOVERABLE if storage overlooks Apache ZooKeeper's last snapshot", async () => {
+  const hidesSnapshot = onFiles(({ list }) => ({
+    list: async (path) => {
+      const names = await list(path)
+      return names.includes('superblock') ? names : names.filter((name) => !/^snapshot\.\w+005$/.test(name))
+    },
+  }))
+  expect(await search(hidesSnapshot, 0)).toBe('RECOVERABLE')
 })

@@ -56,6 +56,8 @@ export interface Mishap {
   /** Present if an incomplete server must have no past, like a new one. */
   readonly blank?: Loss
   readonly isLockFull?: true
+  /** True if the snapshot is fuzzy, so that the state is exact only after all entries. */
+  readonly isFuzzy?: true
 }
 
 type Draw = (scene: Scene) => Mishap | undefined | Promise<Mishap | undefined>

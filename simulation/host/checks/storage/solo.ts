@@ -22,8 +22,10 @@ import { keepSectors, keepSome, loseUnsynced, makeDisk, type SimulatedDisk, type
 import { EventLoop } from '../../system/event-loop.js'
 import { entriesAfter, isPrefix, type Log, Logs, upTo } from '../contract/logs.js'
 import { diskOf, type Harm, latest, newDisk, type PromisedDisk } from '../contract/promised-disk.js'
+import { checkContinuation } from './apache.js'
 import { dataFile, filesOn, findDestroyed, historyOn, neededOn } from './directory.js'
 import { checkEpochFiles, checkIdleFiles, checkPurged, checkRange } from './idle-checks.js'
+import { findWrongBackup } from './live-backup.js'
 import { DAMAGES, MISHAPS, type Scene } from './mishaps.js'
 import { drawEntry, drawSettings, PURGE_INTERVAL_MS, type ServerSettings } from './setup.js'
 import { checkMishap, checkStart } from './starts.js'
@@ -31,8 +33,9 @@ import { type Bench, type StoragePatch, StorageProcess } from './storage-process
 
 /** The number of last steps that a violation shows. */
 const STORY_STEPS = 12
+const BACKUPS = 2
 
-/** Runs a solo run of this many starts, on its own simulated time. The result depends only on the arguments. */
+/** Runs a solo run of this many starts and a last one, on its own simulated time. The result depends only on the arguments. */
 export const runSolo = async (
   seed: number,
   starts: number,
@@ -108,11 +111,12 @@ class Solo {
   async run(starts: number): Promise<void> {
     let remains: Remains = { disk: makeDisk(), promised: newDisk(this.bench.logs) }
     for (let count = 0; count < starts; count += 1) remains = await this.live(remains)
+    await this.live(remains, (life) => this.share(life))
   }
 
   // --- Processes
 
-  private async live({ disk, promised }: Remains): Promise<Remains> {
+  private async live({ disk, promised }: Remains, serve = (life: Running) => this.serve(life)): Promise<Remains> {
     const { bench } = this
     const life: Life = { process: new StorageProcess(bench, disk, promised), hasErred: false }
     bench.note('start')
@@ -132,7 +136,7 @@ class Solo {
       life.process.promised = { durable: found ?? promised.durable, unsynced: [] }
       this.loaded = filesOn(disk, 'snapshot').at(-1)?.zxid ?? Zxids.ZERO
       this.oldSuperblock = superblockOf(disk) && disk.read(dataFile(SUPERBLOCK))
-      await this.serve(running)
+      await serve(running)
     }
     const remains = this.isOver(life) ? (life.remains ?? this.crash(life)) : await this.stop(running)
     await started.storage.close()
@@ -149,6 +153,34 @@ class Solo {
       await this[kind](life)
     }
     await this.settle(life)
+  }
+
+  /** Shares the files with other programs: with backups while they change, and with Apache ZooKeeper. */
+  private async share(life: Running): Promise<void> {
+    const { bench, settings } = this
+    await this.join(life)
+    for (let count = 0; count < BACKUPS && !this.isOver(life) && !life.hasErred; count += 1) {
+      if (this.hasGaps) return
+      this.append(life)
+      await this.settle(life)
+      bench.note('take a backup beside appends and a snapshot')
+      life.process.splitsWrites = true
+      const [problem] = await Promise.all([findWrongBackup(bench, life.process, settings), this.keepWriting(life)])
+      life.process.splitsWrites = false
+      await this.settle(life)
+      if (problem !== undefined) bench.fail('RECOVERABLE', `has a backup that ${problem}`)
+      if (!settings.decidesAlone) await checkContinuation(bench, this.sceneOf(life))
+    }
+  }
+
+  private async keepWriting(life: Running): Promise<void> {
+    const { loop, random } = this.bench
+    for (let count = 0; count < 6; count += 1) {
+      await loop.sleep(random.below(8))
+      this.commit(life.process.promised.durable.log)
+      if (random.below(4) === 0) life.storage.saveSnapshot(this.committed.zxid, this.committed.state)
+      this.append(life)
+    }
   }
 
   /** Ends a process whose storage works. */

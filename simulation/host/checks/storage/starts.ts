@@ -1,5 +1,7 @@
 /** Checks how storage starts: after a crash, and after a mishap on a copy of its disk (RECOVERABLE). */
 import { basename } from 'node:path'
+import * as Sequences from '../../../../src/core/sequence.js'
+import { apply } from '../../../../src/service/apply.js'
 import { SUPERBLOCK } from '../../../../src/storage/files/names.js'
 import { isSameValue } from '../../../world/equality.js'
 import { superblockOf } from '../../ensemble/damage.js'
@@ -41,7 +43,7 @@ export const checkMishap = async (
   if (!allowed.includes(outcome)) bench.fail('RECOVERABLE', DESCRIPTIONS[outcome] + (isRefused ? `: ${started}` : ''))
   if (!isRefused) await started.storage.close()
   const disk = process.disk.restart(loseUnsynced)
-  if (!isRefused) checkState(bench, promised, started, mishap)
+  if (!isRefused) checkState(bench, promised, mishap.isFuzzy ? deliverAll(started) : started, mishap)
   const problem = findWrongFiles(outcome, mishap, before, disk)
   if (problem !== undefined) bench.fail('RECOVERABLE', `${DESCRIPTIONS[outcome]}, but ${problem}`)
   if (outcome !== 'Whole' && remedy !== undefined) {
@@ -49,6 +51,14 @@ export const checkMishap = async (
     await checkMishap(bench, { ...scene, disk }, { what: '', allowed: ['Whole'], settings: remedy })
   }
   return { outcome, disk }
+}
+
+const deliverAll = ({ database, durable }: Recovered): Recovered => {
+  const entries = Sequences.toArray(durable.entries)
+  return {
+    database: entries.slice(durable.delivered).reduce((state, entry) => apply(state, entry).database, database),
+    durable: { ...durable, delivered: entries.length },
+  }
 }
 
 const checkState = (bench: Bench, promised: PromisedDisk, found: Recovered, { blank, harm = 'Flaw' }: Mishap): void => {

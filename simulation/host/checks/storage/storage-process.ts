@@ -46,6 +46,8 @@ export class StorageProcess {
   failure: StorageError | undefined
   /** Precedes each disk operation, and returns true if it must fail. */
   fault: ((operation: string) => boolean) | undefined
+  /** While this is true, another process can see the first part of a write. */
+  splitsWrites = false
   operations = 0
   openFiles = 0
   /** The error of the next attempt to take or to check the lock. */
@@ -127,6 +129,12 @@ export class StorageProcess {
       return {
         ...file,
         write: async (...request) => {
+          if (this.splitsWrites) {
+            const [source, length, position] = request
+            this.operations += 1
+            await file.write(source, this.bench.random.below(length + 1), position)
+            await this.bench.loop.sleep(IDLE_MS / 2)
+          }
           await this.perform('write', path, () => file.write(...request))
           if (mode === 'createDurable') await this.perform('sync', path, file.syncLastWrite)
         },

@@ -34,6 +34,11 @@ export class Aim {
 
   constructor(private readonly random: Random) {}
 
+  /** Makes every request the first of its kind again. */
+  forget(): void {
+    this.counts.clear()
+  }
+
   /** Returns whether a fault strikes this message. `kind` is equal for the messages that play the same part. */
   strikes(kind: string): boolean {
     if (!this.isOn) return false

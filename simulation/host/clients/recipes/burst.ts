@@ -42,30 +42,29 @@ const EXERCISES: Readonly<Record<Recipe, new (stage: Stage) => Exercise>> = {
 const READERS: readonly Recipe[] = ['watch', 'follow', 'cache']
 
 /** Call it when all members serve. It leaves one of them with slower links. */
-export const runRecipes = (ensemble: Ensemble, network: Network, recipes: readonly Recipe[]): Promise<void> =>
-  new Burst(new Stage(ensemble, network), recipes).run()
+export const runRecipes = (ensemble: Ensemble, network: Network, recipes: readonly Recipe[]): Promise<void> => {
+  const stage = new Stage(ensemble, network)
+  const writes = recipes.some((each) => READERS.includes(each)) ? [new Writes(stage)] : []
+  return new Burst(stage, [...writes, ...recipes.map((each) => new EXERCISES[each](stage))]).run(ROUNDS)
+}
 
-class Burst {
+export class Burst {
   /** Includes those whose session has ended. */
   private readonly applications: Application[] = []
-  private readonly exercises: readonly Exercise[]
   private names = 0
 
   constructor(
     private readonly stage: Stage,
-    recipes: readonly Recipe[],
-  ) {
-    const writes = recipes.some((each) => READERS.includes(each)) ? [new Writes(stage)] : []
-    this.exercises = [...writes, ...recipes.map((each) => new EXERCISES[each](stage))]
-  }
+    private readonly exercises: readonly Exercise[],
+  ) {}
 
-  async run(): Promise<void> {
+  async run(rounds: number): Promise<void> {
     const { ensemble, history, random } = this.stage
     ensemble.hooks.push(history)
     const learners = ensemble.members().filter(({ state }) => state?.service.kind !== 'Leader')
     for (const link of ensemble.linksOf(learners[random.below(learners.length)]?.id))
       link.distanceMs = Math.max(link.distanceMs, LAG_MS)
-    for (let round = 0; round < ROUNDS; round += 1) await this.inTime(this.play(round))
+    for (let round = 0; round < rounds; round += 1) await this.inTime(this.play(round))
     await this.inTime(this.finish())
   }
 

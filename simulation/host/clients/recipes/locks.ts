@@ -11,6 +11,9 @@ import type { Instant } from './tree-history.js'
 const ROOT = '/queue'
 const SEQUENCE_DIGITS = 10
 
+/** Each round has a new path, so that the contenders also race to create it. */
+export const lockPathOf = (round: number): string => `${ROOT}/job${round}`
+
 /** Describes how a grant overlaps with an earlier one, or fails to fence it. */
 export const findOverlap = (earlier: Lock, later: Lock): string | undefined => {
   if (!earlier.signal.aborted) return `${later.path} is granted before the signal of ${earlier.path} has fired`
@@ -23,14 +26,13 @@ export class Locks implements Exercise {
   private readonly applications = new Set<Application>()
   private readonly grants = new Map<string, readonly Lock[]>()
   /** The nodes that a rival has tried to delete. Their holders lose the guarantee. */
-  private readonly deposed = new Set<string>()
+  protected readonly deposed = new Set<string>()
 
-  constructor(private readonly stage: Stage) {}
+  constructor(protected readonly stage: Stage) {}
 
-  /** Each round has a new path, so that the contenders also race to create it. */
   async play(application: Application, round: number): Promise<void> {
     const { stage } = this
-    const path = `${ROOT}/job${round}`
+    const path = lockPathOf(round)
     this.applications.add(application)
     const takeTurns = async (): Promise<void> => {
       await this.takeTurn(application, path, 'wait')
@@ -50,7 +52,7 @@ export class Locks implements Exercise {
     return undefined
   }
 
-  private async takeTurn(application: Application, path: string, how: 'wait' | 'try'): Promise<void> {
+  protected async takeTurn(application: Application, path: string, how: 'wait' | 'try'): Promise<void> {
     const { acl, history, log } = this.stage
     const { client } = application
     const start = history.now
@@ -72,9 +74,11 @@ export class Locks implements Exercise {
 
   private checkGrant(application: Application, path: string, lock: Lock, start: Instant): void {
     const { history, isProtected } = this.stage
-    const at = history.find(start, (each) => this.queueAt(path, each)[0] === lock.path)
-    const stat = at === undefined ? undefined : history.stat(lock.path, at)
-    if (stat?.ephemeralOwner !== application.client.sessionId || stat.czxid !== lock.token)
+    // A name can return once the servers have deleted the lock's path, so only the token identifies the node.
+    const isFirst = (at: Instant): boolean =>
+      history.stat(lock.path, at)?.czxid === lock.token && this.queueAt(path, at)[0] === lock.path
+    const at = history.find(start, isFirst)
+    if (at === undefined || history.stat(lock.path, at)?.ephemeralOwner !== application.client.sessionId)
       return application.report('TWO-HOLDERS', `${lock.path} with the token ${lock.token} has never led the queue`)
     if (isProtected && [ROOT, path, lock.path].some((each) => history.node(each, at)?.acl[0]?.id.scheme !== 'digest'))
       application.report('CLIENT-CALL', `${lock.path} or one of its parents lacks the requested ACL`)
@@ -89,7 +93,7 @@ export class Locks implements Exercise {
   }
 
   /** Works under the lock, perhaps through a fault, and checks that the signal fires exactly if the lock is at risk. */
-  private async hold(application: Application, lock: Lock): Promise<void> {
+  protected async hold(application: Application, lock: Lock): Promise<void> {
     const { stage } = this
     const { history, loop } = stage
     const { client, interruptions, tap } = application
@@ -127,7 +131,7 @@ export class Locks implements Exercise {
   }
 
   /** Deletes the node of the holder or of a waiter, as an operator might. */
-  private async depose(path: string): Promise<void> {
+  protected async depose(path: string): Promise<void> {
     const { history, loop, random } = this.stage
     await loop.waitFor(() => this.queueAt(path, history.now).length > 1, 1000)
     const [first, ...others] = this.queueAt(path, history.now)
@@ -138,9 +142,9 @@ export class Locks implements Exercise {
   }
 
   /** Returns the paths of the contenders' nodes, in the order of their creation. */
-  private queueAt(path: string, at: Instant): readonly string[] {
+  protected queueAt(path: string, at: Instant): readonly string[] {
     const sequenceOf = (name: string): number => Number(name.slice(-SEQUENCE_DIGITS))
-    const names = this.stage.history.children(path, at)
+    const names = this.stage.history.children(path, at).filter((name) => name.includes('-lock-'))
     return names.toSorted((one, other) => sequenceOf(one) - sequenceOf(other)).map((name) => `${path}/${name}`)
   }
 }

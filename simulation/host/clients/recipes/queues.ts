@@ -1,0 +1,69 @@
+/** Leads contenders onto the rarer paths of a lock, and checks the length and the order of its queue. */
+import type { Lock } from '../../../../src/client/api/index.js'
+import { type Application, CLEANUP_MS } from './application.js'
+import { Locks, lockPathOf } from './locks.js'
+
+/** One application's part in a round. */
+interface Part {
+  readonly startMs: number
+  readonly interruptions: number
+  started: number
+  ended: number
+}
+
+export class Queues extends Locks {
+  private readonly parts = new Map<Application, Part>()
+  private round = -1
+
+  override async play(application: Application, round: number): Promise<void> {
+    const { stage } = this
+    const { acl, aim, history, loop } = stage
+    const { client, interruptions, tap } = application
+    const [path, start] = [lockPathOf(round), history.now]
+    const part = { startMs: loop.nowMs, interruptions, started: 0, ended: 0 }
+    this.parts.set(application, part)
+    if (round > this.round) aim.forget()
+    this.round = round
+    // A node that is no contender's must not exclude anyone. Without a child, the path may disappear at any time.
+    if (stage.oneIn(4))
+      tap.soon(() => void stage.interfere((rival) => rival.create(`${path}/other-`, '', { acl, sequential: true })), 12)
+    if (stage.oneIn(2)) tap.soon(() => void stage.interfere((rival) => rival.delete(path)), 12)
+    if (stage.oneIn(4)) tap.soon(() => void this.depose(path), 16)
+    await super.play(application, round)
+    const isOwn = (node: string, at: number): boolean => history.stat(node, at)?.ephemeralOwner === client.sessionId
+    const instants = history.changes((at) => this.queueAt(path, at).join(), start)
+    const nodes = new Set(instants.flatMap((at) => this.queueAt(path, at).filter((node) => isOwn(node, at))))
+    // A contender that takes a second node has lost its place in the order of arrival.
+    if (nodes.difference(this.deposed).size > part.started)
+      application.report('STUCK-LOCK', `${part.started} calls of lock create ${[...nodes].join(', ')}`)
+  }
+
+  /** A call that fails first deletes its node, unless the connection prevents that. */
+  protected override async takeTurn(application: Application, path: string, how: 'wait' | 'try'): Promise<void> {
+    const { history, loop } = this.stage
+    const part = this.parts.get(application)
+    if (part === undefined) return
+    part.started += 1
+    await super.takeTurn(application, path, how)
+    part.ended += 1
+    const isCalm = application.interruptions === part.interruptions && loop.nowMs < part.startMs + CLEANUP_MS - 1
+    const { sessionId } = application.client
+    const own = this.queueAt(path, history.now).filter((node) => history.stat(node)?.ephemeralOwner === sessionId)
+    if (isCalm && !application.hasEnded && own.length > part.started - part.ended)
+      application.report('STUCK-LOCK', `a call of lock ends before it has deleted ${own.join(' or ')}`)
+  }
+
+  /** The signal must precede any result that shows the deletion of the holder's node. */
+  protected override async hold(application: Application, lock: Lock): Promise<void> {
+    const held = super.hold(application, lock)
+    if (this.stage.oneIn(6)) {
+      this.deposed.add(lock.path)
+      const call = { name: `delete(${lock.path})`, kind: 'request', codes: ['NONODE'], options: {} } as const
+      await application.call(call, async () => {
+        await application.client.delete(lock.path)
+        if (!lock.signal.aborted) application.report('TWO-HOLDERS', `the signal of ${lock.path} follows its deletion`)
+      })
+    }
+    return held
+  }
+}
