@@ -55,7 +55,6 @@ const GENERATORS = '^(simulation/(schedules|testing)/|oracle/api/programs\\.ts$)
 const PURE_PACKAGES = [
   '@exodus/bytes',
   '@noble/hashes',
-  '@scure/base',
   'adler-32',
   'asn1js',
   'crc-32',

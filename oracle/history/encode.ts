@@ -5,12 +5,11 @@ import { show } from '../../src/core/zxid.js'
 import type { MultiOperation } from '../../src/service/request.js'
 import { showSessionId } from '../../src/service/session.js'
 import { textIn } from '../../src/text/utf8.js'
-import { toBase64 } from '../../src/text/base64.js'
 import type { HistoryMultiOperation, HistoryOperation, CreateMode, Data, HistoryResult, HistoryStat } from './event.js'
 
 /** Encodes data as text if possible, and otherwise as base64. */
 const dataOf = (bytes: Uint8Array | null): Data =>
-  bytes === null ? null : (textIn(bytes) ?? { base64: toBase64(bytes) })
+  bytes === null ? null : (textIn(bytes) ?? { base64: bytes.toBase64() })
 
 const MODES: readonly CreateMode[] = ['PERSISTENT', 'EPHEMERAL', 'PERSISTENT_SEQUENTIAL', 'EPHEMERAL_SEQUENTIAL']
 

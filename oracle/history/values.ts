@@ -3,7 +3,6 @@ import type { Zxid } from '../../src/core/zxid.js'
 import { MAX_COUNTER, MINIMAL, parse, zxid as makeZxid } from '../../src/core/zxid.js'
 import type { MultiOperation, ReadRequest, WriteRequest } from '../../src/service/request.js'
 import type { NodeStat, PartialResult } from '../../model/sequential/result.js'
-import { fromBase64 } from '../../src/text/base64.js'
 import type { HistoryMultiOperation, HistoryOperation, CreateMode, Data, HistoryResult, HistoryStat } from './event.js'
 import type { SessionNames } from './sessions.js'
 
@@ -27,7 +26,7 @@ export const zxidOf = (text: string): Zxid | undefined => {
 
 const bytesOf = (data: Data | undefined): Uint8Array | null => {
   if (data === undefined || data === null) return null
-  return typeof data === 'string' ? new TextEncoder().encode(data) : fromBase64(data.base64)
+  return typeof data === 'string' ? new TextEncoder().encode(data) : Uint8Array.fromBase64(data.base64)
 }
 
 type Unchecked = Exclude<MultiOperation, { readonly op: 'check' }>

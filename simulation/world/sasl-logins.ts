@@ -3,7 +3,7 @@
  * without the code in src/service/sasl, because a mistake that client and server share would lock out every other client.
  */
 import { md5 } from '@noble/hashes/legacy.js'
-import { bytesToHex, concatBytes } from '@noble/hashes/utils.js'
+import { concatBytes } from '@noble/hashes/utils.js'
 import { secretOf } from '../../src/service/sasl/digest-md5.js'
 import type { SaslSettings } from '../../src/service/settings.js'
 
@@ -27,7 +27,7 @@ export const SASL_CHALLENGE = `realm="${REALM}",nonce="${NONCE}",charset=utf-8,a
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
 const latin1 = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0))
-const hash = (text: string): string => bytesToHex(md5(latin1(text)))
+const hash = (text: string): string => md5(latin1(text)).toHex()
 
 interface Login {
   readonly user: string
@@ -41,7 +41,7 @@ interface Login {
 const proofOf = ({ authorizationId, clientNonce, nonce, password, user }: Login, method: string): string => {
   const encode = /[\u0100-\uffff]/.test(user) ? utf8 : latin1
   const nonces = ['', nonce, clientNonce, ...(authorizationId === undefined ? [] : [authorizationId])].join(':')
-  const key = bytesToHex(md5(concatBytes(md5(encode(`${user}:${REALM}:${password}`)), latin1(nonces))))
+  const key = md5(concatBytes(md5(encode(`${user}:${REALM}:${password}`)), latin1(nonces))).toHex()
   return hash([key, nonce, '00000001', clientNonce, 'auth', hash(`${method}:${URI}`)].join(':'))
 }
 

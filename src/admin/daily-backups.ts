@@ -3,7 +3,7 @@
  * The names are the only record, so deleting a file cannot leave a wrong one behind.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { Zxid } from '../core/zxid.js'
 import { historyIdIn } from '../server/peers/history-id.js'
 import type { Database } from '../service/database.js'
@@ -36,7 +36,10 @@ export interface DailyBackup {
  */
 export const seriesIdOf = (database: Database, standaloneSecret: AutomaticSecret | undefined): string | undefined =>
   historyIdIn(database)?.replace(/[^\w-]/g, '_') ??
-  (standaloneSecret && bytesToHex(sha256(utf8ToBytes(`backups ${standaloneSecret.value.reveal()}`))).slice(0, 16))
+  (standaloneSecret &&
+    sha256(utf8ToBytes(`backups ${standaloneSecret.value.reveal()}`))
+      .toHex()
+      .slice(0, 16))
 
 /** Returns a name such as `000012-2027-03-01T000712Z-zxid-4.17-id-5f3c.snapshot`. */
 export const nameOf = ({ atMs, id, isEarlier, number, zxid }: DailyBackup): string => {

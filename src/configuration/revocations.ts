@@ -5,8 +5,7 @@
  * serial number. Servers refuse the earlier generations, so no server's clock matters.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import { base64 } from '@scure/base'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { getOrElse, tryCatch } from 'fp-ts/lib/Option.js'
 import { isGeneratedAuthority } from './generated.js'
 import { pemBlocksIn, withoutComments } from './pem-blocks.js'
@@ -52,7 +51,7 @@ export const parseRevocations = (text: string): Revocations =>
 export const revocationBlocksOf = (revocations: Revocations): readonly string[] =>
   [...revocations].map((pair) => {
     const entry = pair.join(':')
-    const body = base64.encode(utf8ToBytes(`${entry} ${bytesToHex(sha256(utf8ToBytes(entry))).slice(0, 8)}`))
+    const body = utf8ToBytes(`${entry} ${sha256(utf8ToBytes(entry)).toHex().slice(0, 8)}`).toBase64()
     return `-----BEGIN ${LABEL}-----\n${body.replaceAll(/.{1,64}/g, '$&\n')}-----END ${LABEL}-----\n`
   })
 
@@ -63,8 +62,9 @@ export const isRevocationBlock = (block: string): boolean => block.includes(LABE
 export const revocationsIn = (pem: string): Revocations | undefined => {
   const all = pemBlocksIn(LABEL, pem).map((block) => {
     const body = block.split('-----')[2]?.replaceAll('\n', '') ?? ''
-    const text = getOrElse(() => '')(tryCatch(() => new TextDecoder().decode(base64.decode(body))))
+    const text = getOrElse(() => '')(tryCatch(() => new TextDecoder().decode(Uint8Array.fromBase64(body))))
     const read = parseRevocations(text.split(' ')[0] ?? '')
+    // Only the exact text that `revocationBlocksOf` writes is valid. This also verifies the checksum.
     return revocationBlocksOf(read).join('') === block ? read : undefined
   })
   const valid = all.filter((each) => each !== undefined)
@@ -81,7 +81,7 @@ const SERIAL_MARK = '7a6162'
 
 /** Returns the serial number of a new certificate in hexadecimal digits. */
 export const serialOf = (generation: number, randomBytes: (count: number) => Uint8Array): string =>
-  SERIAL_MARK + generation.toString(16).padStart(10, '0') + bytesToHex(randomBytes(11))
+  SERIAL_MARK + generation.toString(16).padStart(10, '0') + randomBytes(11).toHex()
 
 /** Returns the generation in a serial number, which is 0 until the first revocation. */
 export const generationOf = (serial: string): number =>

@@ -1,6 +1,6 @@
 /** The values of the keys that all servers of an ensemble should share. Any client may read them, so they hold no secret. */
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { ROWS } from './keys.js'
 
 /** The values by key, in one spelling each. An unset key has the empty value. */
@@ -20,4 +20,4 @@ export const sharedSettingsOf = (valueOf: (key: string) => string | undefined): 
 
 /** Sixteen bits show almost every difference, and fit too many names to reveal one. */
 const fingerprintOf = (value: string): string =>
-  value === '' ? '' : `fingerprint ${bytesToHex(sha256(utf8ToBytes(value))).slice(0, 4)}`
+  value === '' ? '' : `fingerprint ${sha256(utf8ToBytes(value)).toHex().slice(0, 4)}`

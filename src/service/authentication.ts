@@ -1,6 +1,5 @@
 /** Authenticates clients and reports their identities. */
 import { addressId, SUPER } from './acl.js'
-import { toBase64 } from '../text/base64.js'
 import { isEqual } from './secret.js'
 import type { Id } from './acl.js'
 import type { ClientInfo } from './response.js'
@@ -34,7 +33,7 @@ const digestIds = (settings: ServiceSettings, credentials: Uint8Array): readonly
   const colon = credentials.indexOf(COLON)
   const user = new TextDecoder().decode(colon < 0 ? credentials : credentials.subarray(0, colon))
   const secret = new TextEncoder().encode(new TextDecoder().decode(credentials))
-  const id = `${user}:${toBase64(settings.digest(secret))}`
+  const id = `${user}:${settings.digest(secret).toBase64()}`
   const own: Id = { scheme: 'digest', id }
   return withSuper(settings, own)
 }

@@ -10,7 +10,7 @@
  */
 import { hmac } from '@noble/hashes/hmac.js'
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, concatBytes, utf8ToBytes } from '@noble/hashes/utils.js'
+import { concatBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import CRC32 from 'crc-32'
 import type { Secret } from './secret.js'
 import { passwordOf, type SessionId, showSessionId } from './session.js'
@@ -59,8 +59,8 @@ const keyOf = (entry: string): SessionKey => {
   const sign = (message: string): Uint8Array => hmac(sha256, utf8ToBytes(text), utf8ToBytes(message))
   const id = sign('key id').subarray(0, ID_BYTES)
   return {
-    id: bytesToHex(id),
-    fingerprintOf: (other) => bytesToHex(sign(`fingerprint ${other}`).subarray(0, ID_BYTES)),
+    id: id.toHex(),
+    fingerprintOf: (other) => sign(`fingerprint ${other}`).subarray(0, ID_BYTES).toHex(),
     passwordOf: (sessionId) => withChecksum(concatBytes(id, sign(showSessionId(sessionId)).subarray(0, MAC_BYTES))),
   }
 }
@@ -115,7 +115,7 @@ export const isAcceptedPassword = (keys: SessionKeys, sessionId: SessionId, pass
  */
 export const missingKeyIdOf = (keys: SessionKeys, sessionId: SessionId, password: Uint8Array): string | undefined => {
   const isWellFormed = isSame(withChecksum(password.subarray(0, ID_BYTES + MAC_BYTES)), password)
-  const claimed = isWellFormed ? bytesToHex(password.subarray(0, ID_BYTES)) : undefined
+  const claimed = isWellFormed ? password.subarray(0, ID_BYTES).toHex() : undefined
   const id = isSame(passwordOf(sessionId), password) ? PUBLIC_KEY.id : claimed
   return keys.some((key) => key.id === id) ? undefined : id
 }

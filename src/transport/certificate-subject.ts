@@ -1,5 +1,4 @@
 /** Formats a certificate subject as Java does (RFC 2253). ACLs with the x509 scheme require an exact string match. */
-import { bytesToHex } from '@noble/hashes/utils.js'
 import type * as Asn1 from 'asn1js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, isLeft, left, map, right, traverseArray, tryCatch } from 'fp-ts/lib/Either.js'
@@ -82,7 +81,7 @@ const showAttribute = (
   const content = bytes.subarray(idBlock.blockLength + lenBlock.blockLength)
   return keyword !== undefined && STRING_TAGS.has(bytes[0] ?? 0)
     ? `${keyword}=${escapeValue(new TextDecoder('utf-8', { ignoreBOM: true }).decode(content))}`
-    : `${keyword ?? identifier}=#${bytesToHex(bytes)}`
+    : `${keyword ?? identifier}=#${bytes.toHex()}`
 }
 
 /** The attribute keywords that RFC 2253 defines, by OID. */

@@ -18,7 +18,6 @@ import { parseAcl, showAcl } from '../../src/client/acl-text.js'
 import { fromServer, parseConnectString, toServer } from '../../src/client/connect-string.js'
 import * as Zxids from '../../src/core/zxid.js'
 import { permission } from '../../src/service/acl.js'
-import { fromBase64, toBase64 } from '../../src/text/base64.js'
 import { parseHostAndPort, showAddress } from '../../src/addresses/host-port.js'
 import { fromBytes, parseDirectives, quote, renderDirectives } from '../../src/service/sasl/directives.js'
 import { parseQuota, showQuota } from '../../tools/cli/client/quota-nodes.js'
@@ -96,8 +95,6 @@ describe('a value as text', () => {
   })
 
   it('ACL', () => parsesBack(acl, (value) => parseAcl(showAcl(value))))
-
-  it('base64', () => roundTrips(Wire.bytes, (value) => fromBase64(toBase64(value))))
 
   it('quota', () => {
     const limit = fc.oneof(fc.constant(-1), fc.maxSafeNat())

@@ -1,5 +1,4 @@
 /** Tests session passwords that are derived from secrets. */
-import { bytesToHex } from '@noble/hashes/utils.js'
 import { expect, it } from 'vitest'
 import { secret } from '../../src/service/secret.js'
 import { passwordOf } from '../../src/service/session.js'
@@ -18,7 +17,7 @@ const password = keys[0].passwordOf(ID)
 
 it('keeps the format that servers of different versions must share', () => {
   // Computed with Python's hmac and zlib.
-  expect(bytesToHex(password)).toBe('74517f97c58a21b41b8defba28d662e8')
+  expect(password.toHex()).toBe('74517f97c58a21b41b8defba28d662e8')
 })
 
 it.each([

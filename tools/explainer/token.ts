@@ -1,4 +1,5 @@
 /** Encodes and decodes replay tokens with browser APIs. The format is the same as in tools/cli/fuzz/token.ts. */
+import { concatBytes } from '@noble/hashes/utils.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left } from 'fp-ts/lib/Either.js'
 import type { Scenario } from '../../simulation/world/scenario/scenario.js'
@@ -9,18 +10,16 @@ import { isHostJson, MAX_JSON_BYTES, PREFIX } from '../../simulation/world/scena
 export const packInBrowser = async (scenario: Scenario): Promise<string> => {
   const text = new Blob([renderScenario(scenario)]).stream()
   const bytes = await bytesOf(text.pipeThrough(new CompressionStream('deflate-raw')), MAX_JSON_BYTES)
-  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
-  // `btoa` produces standard base64. Tokens use the URL-safe alphabet without padding.
-  return PREFIX + btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
+  return PREFIX + bytes.toBase64({ alphabet: 'base64url', omitPadding: true })
 }
 
 /** Decodes a replay token. Returns Left if the token is malformed or too large. */
 export const unpackInBrowser = async (token: string): Promise<Either<string, Scenario>> => {
   if (!token.startsWith(PREFIX)) return left(`The link is invalid: its replay token must start with "${PREFIX}".`)
   try {
-    // Convert the URL-safe alphabet back to standard base64, which `atob` requires.
-    const binary = atob(token.slice(PREFIX.length).replaceAll('-', '+').replaceAll('_', '/'))
-    const packed = new Blob([Uint8Array.from(binary, (character) => character.charCodeAt(0))]).stream()
+    // A link may have its token in either alphabet, and one call of `fromBase64` accepts only one of them.
+    const data = token.slice(PREFIX.length).replaceAll('-', '+').replaceAll('_', '/')
+    const packed = new Blob([Uint8Array.fromBase64(data)]).stream()
     const bytes = await bytesOf(packed.pipeThrough(new DecompressionStream('deflate-raw')), MAX_JSON_BYTES)
     const json = new TextDecoder().decode(bytes)
     return isHostJson(json)
@@ -41,11 +40,5 @@ const bytesOf = async (stream: ReadableStream<Uint8Array>, maxBytes: number): Pr
     length += read.value.length
     if (length > maxBytes) throw new RangeError(`the stream exceeds ${maxBytes} bytes`)
   }
-  const all = new Uint8Array(length)
-  let at = 0
-  for (const chunk of chunks) {
-    all.set(chunk, at)
-    at += chunk.length
-  }
-  return all
+  return concatBytes(...chunks)
 }

@@ -12,7 +12,7 @@ import * as t from 'io-ts'
 import { findMaskedDigest, parseAcl, showAcl } from '../../src/client/acl-text.js'
 import type { Acl } from '../../src/service/acl.js'
 import { isAnyone, permission } from '../../src/service/acl.js'
-import { fromBase64, isBase64, toBase64 } from '../../src/text/base64.js'
+import { isBase64 } from '../../src/text/base64.js'
 import { MAX_TTL_MS, ttlMsOf } from '../../src/service/stat.js'
 import type { Stat } from '../../src/service/stat.js'
 import { arrayOf, oneOf, optional, readJsonLine, record, wholeNumber } from '../../src/text/json.js'
@@ -70,7 +70,7 @@ export type DataJson = { readonly data: string | null } | { readonly base64: str
 export const dataJson = (data: Uint8Array | null): DataJson => {
   if (data === null) return { data }
   const text = textIn(data)
-  return text === undefined ? { base64: toBase64(data) } : { data: text }
+  return text === undefined ? { base64: data.toBase64() } : { data: text }
 }
 
 /**
@@ -86,7 +86,7 @@ export const showNodeLine = (
 ): string => {
   const line: NodeLine = {
     path,
-    ...(data !== null && data.length > MAX_TEXT_BYTES ? { base64: toBase64(data) } : dataJson(data)),
+    ...(data !== null && data.length > MAX_TEXT_BYTES ? { base64: data.toBase64() } : dataJson(data)),
     acl: isOpen(acl) ? undefined : acl.map(showAcl),
     ttlMs: ttlMsOf(stat.ephemeralOwner),
     ...markers,
@@ -114,7 +114,7 @@ export const readNodeLine = (text: string): Either<string, StoredNode> => {
   if (kind !== undefined && ttlMs !== undefined) return left('a container node cannot have a TTL')
   const acls = texts === undefined ? right(undefined) : aclsOf(texts)
   if (isLeft(acls)) return left(`acl: ${acls.left}`)
-  const bytes = base64 === undefined ? (data ?? null) : fromBase64(base64)
+  const bytes = base64 === undefined ? (data ?? null) : Uint8Array.fromBase64(base64)
   return right({
     path,
     data: typeof bytes === 'string' ? new TextEncoder().encode(bytes) : bytes,

@@ -61,7 +61,7 @@ export const connectIdly = ({ log, loop }: Ensemble, network: Network, { id, mac
         if (peer?.isClosed === false && !wasPaused)
           log.report(
             'IDLE',
-            `server ${id} keeps a connection to its ${name} port after the greeting "${Buffer.from(greeting).toString('hex')}"`,
+            `server ${id} keeps a connection to its ${name} port after the greeting "${greeting.toHex()}"`,
           )
         socket.destroy()
       })

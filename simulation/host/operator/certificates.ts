@@ -49,7 +49,7 @@ const claimsIn = (pem: string): Claims | undefined => rights([readJson(claims, d
 export const seededCertificates = ({ randomBytes }: Pick<Host, 'randomBytes'>): Certificates => {
   const make = async (request: CertificateRequest, issuer?: Identity): Promise<Identity> => {
     const { days, host, subject } = request
-    const key = Buffer.from(randomBytes(KEY_BYTES)).toString('hex')
+    const key = randomBytes(KEY_BYTES).toHex()
     const signature = issuer === undefined ? key : decode('PRIVATE KEY', issuer.key)
     const made: Claims = { subject, host, expiresAtMs: Date.now() + days * DAY_MS, key, signature }
     return { certificate: encode('CERTIFICATE', JSON.stringify(made)), key: encode('PRIVATE KEY', key) }

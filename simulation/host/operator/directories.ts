@@ -26,7 +26,7 @@ const directoryOf = async (machine: Machine, loop: EventLoop): Promise<SnapshotD
 
 /** Returns a text that changes with the name or the content of any file. */
 export const contentOf = (disk: SimulatedDisk): string =>
-  JSON.stringify(disk.paths().map((path) => [path, Buffer.from(disk.read(path)).toString('base64')]))
+  JSON.stringify(disk.paths().map((path) => [path, disk.read(path).toBase64()]))
 
 /** Without an ensemble id, a deleted superblock could pass for an import, but an empty one is always damage. */
 export const emptySuperblock = (disk: SimulatedDisk): void => disk.put(`${DATA}/${SUPERBLOCK}`, new Uint8Array(0))

@@ -66,7 +66,7 @@ export const transportOver = (
     ...protocolConfig(count, options.sessionTimeoutMs, options.connectTimeoutMs),
     reconnectDelayMs: RECONNECT_DELAY_MS,
     windowBytes: limits.requestWindowBytes,
-    startLogin: credentials && (() => ({ credentials, nonce: Buffer.from(randomBytes(18)).toString('base64') })),
+    startLogin: credentials && (() => ({ credentials, nonce: randomBytes(18).toBase64() })),
   }
   return {
     servers: servers.map(showAddress),

@@ -86,7 +86,7 @@ export const withVerifiedTemporary = async <A>(
   publish: (temporary: string, backup: Backup) => Promise<A>,
   onTemporary?: OnTemporary,
 ): Promise<A> => {
-  const temporary = `${file}.${Buffer.from(host.randomBytes(TEMPORARY_ID_BYTES)).toString('hex')}.part`
+  const temporary = `${file}.${host.randomBytes(TEMPORARY_ID_BYTES).toHex()}.part`
   onTemporary?.(temporary)
   try {
     const directory = { host, fileSystem: host.files, dataDirectory: path.dirname(file) }

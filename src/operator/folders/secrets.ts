@@ -1,9 +1,7 @@
 /** Generates the superuser credentials, the session secret and the id of a new ensemble. */
 import { sha1 } from '@noble/hashes/legacy.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import { base64urlnopad } from '@scure/base'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { Host } from '../../host/host.js'
-import { toBase64 } from '../../text/base64.js'
 import { type Secret, secret } from '../../service/secret.js'
 
 type RandomBytes = Host['randomBytes']
@@ -20,13 +18,13 @@ export interface Superuser {
 
 /** Returns a random password for the user `admin`, and its ZooKeeper digest. */
 export const makeSuperuser = (randomBytes: RandomBytes): Superuser => {
-  const password = base64urlnopad.encode(randomBytes(PASSWORD_BYTES))
-  const digest = toBase64(sha1(utf8ToBytes(`${NAME}:${password}`)))
+  const password = randomBytes(PASSWORD_BYTES).toBase64({ alphabet: 'base64url', omitPadding: true })
+  const digest = sha1(utf8ToBytes(`${NAME}:${password}`)).toBase64()
   return { password, superDigest: secret(`${NAME}:${digest}`) }
 }
 
 /** Returns a value for `sessionSecrets` with one secret of 256 random bits. */
-export const makeSessionSecret = (randomBytes: RandomBytes): Secret => secret(bytesToHex(randomBytes(32)))
+export const makeSessionSecret = (randomBytes: RandomBytes): Secret => secret(randomBytes(32).toHex())
 
 /** Returns a random value for `ensembleId`. */
-export const makeEnsembleId = (randomBytes: RandomBytes): string => bytesToHex(randomBytes(8))
+export const makeEnsembleId = (randomBytes: RandomBytes): string => randomBytes(8).toHex()

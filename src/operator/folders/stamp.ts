@@ -3,13 +3,13 @@
  * stop a command, from an outdated value, which the command overwrites. It stays true in any copy of the file. Pure.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { differingKeys, type Values } from './settings.js'
 
 export const STAMP = '# Checksums of what zab has written:'
 
 /** Returns a short checksum, which detects edits. */
-export const checksumOf = (text: string): string => bytesToHex(sha256(utf8ToBytes(text))).slice(0, 16)
+export const checksumOf = (text: string): string => sha256(utf8ToBytes(text)).toHex().slice(0, 16)
 
 /**
  * Returns a key's entry in the stamp. It begins with a checksum of the key alone, so that a deleted key shows even if

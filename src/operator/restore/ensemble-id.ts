@@ -3,7 +3,7 @@
  * a checksum of the backup and the voters. Servers that are restored with the same id therefore have the same state.
  */
 import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { Configuration } from '../../core/configuration.js'
 import { votersOf } from '../../core/quorum.js'
 import { type Epoch, show } from '../../core/zxid.js'
@@ -15,7 +15,7 @@ export const ID_RANDOM_BYTES = 4
 
 /** Returns the id for an ensemble that starts from `backup` in `epoch`. */
 export const makeId = (epoch: Epoch, random: Uint8Array, backup: Backup, ensemble: Configuration): string =>
-  withChecksum(`restored-${epoch}-${bytesToHex(random)}`, backup, ensemble)
+  withChecksum(`restored-${epoch}-${random.toHex()}`, backup, ensemble)
 
 /** True if `id` was made for this backup and these voters. */
 export const isIdOf = (id: string, backup: Backup, ensemble: Configuration): boolean =>
@@ -24,5 +24,5 @@ export const isIdOf = (id: string, backup: Backup, ensemble: Configuration): boo
 const withChecksum = (prefix: string, { database, zxid }: Backup, { quorums }: Configuration): string => {
   const voters = votersOf(quorums).toSorted((one, other) => one - other)
   const hash = sha256(utf8ToBytes([prefix, show(zxid), digestOf(database), ...voters].join(' ')))
-  return `${prefix}-${bytesToHex(hash).slice(0, 8)}`
+  return `${prefix}-${hash.toHex().slice(0, 8)}`
 }

@@ -1,6 +1,5 @@
 /** DIGEST-MD5 (RFC 2831) as used by ZooKeeper: one realm, authentication only and one exchange per connection. */
 import { md5 } from '@noble/hashes/legacy.js'
-import { bytesToHex } from '@noble/hashes/utils.js'
 import { toBytes, fromBytes, utf8 } from './directives.js'
 import type { Octets } from './directives.js'
 import { type Secret, secret } from '../secret.js'
@@ -45,4 +44,4 @@ const encodeForHash = (text: string): Octets =>
 const digest = (parts: readonly Octets[]): Octets => fromBytes(md5(toBytes(parts.join(':'))))
 
 /** Returns two lower-case hexadecimal digits per byte (HEX in RFC 2831). */
-const hexadecimal = (octets: Octets): string => bytesToHex(toBytes(octets))
+const hexadecimal = (octets: Octets): string => toBytes(octets).toHex()

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest'
 import { ZERO } from '../../../src/core/zxid.js'
 import { errorCode } from '../../../src/service/error.js'
 import { MAX_ID_LENGTH_PER_CONNECTION, MAX_IDS_PER_CONNECTION } from '../../../src/server/limits.js'
-import { toBase64 } from '../../../src/text/base64.js'
 import { withoutSecrets } from '../../../src/service/settings.js'
 import type { Client } from '../client.js'
 import { Ensemble } from '../ensemble.js'
@@ -82,7 +81,7 @@ describe('authentication', () => {
   })
 
   it('lets the superuser bypass ACLs when connected to a follower', () => {
-    const service = { ...withoutSecrets, superDigest: secret(`root:${toBase64(bytes('root:secret'))}`) }
+    const service = { ...withoutSecrets, superDigest: secret(`root:${bytes('root:secret').toBase64()}`) }
     const ensemble = Ensemble.started({ participants: 3, serving: { service } })
     const [id = 1] = ensemble.followers
     const owner = ensemble.connect(id)
