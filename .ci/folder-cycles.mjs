@@ -20,8 +20,7 @@ export const findFolderCycles = (modules) => {
       const edge = resolved.includes('node_modules') || !resolved.includes('/') ? undefined : edgeOf(source, resolved)
       if (edge === undefined) continue
       const [from, to] = edge
-      if (!edges.has(from)) edges.set(from, new Map())
-      if (!edges.get(from).has(to)) edges.get(from).set(to, `${source} → ${resolved}`)
+      edges.getOrInsert(from, new Map()).getOrInsert(to, `${source} → ${resolved}`)
     }
   return [...edges.keys()].sort().flatMap((folder) => {
     const route = shortestCycle(edges, folder)

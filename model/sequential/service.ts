@@ -65,11 +65,7 @@ export const createService = ({
   const state: State = { tree, sessions }
   const numbers = new Map<SessionId, number>()
   /** Returns a small number that stands for the session in keys. */
-  const numberOf = (session: SessionId): number => {
-    const number = numbers.get(session) ?? numbers.size
-    numbers.set(session, number)
-    return number
-  }
+  const numberOf = (session: SessionId): number => numbers.getOrInsert(session, numbers.size)
   let changeCount = 0
   return {
     execute: (session, operation, zxid = { epoch: 1, counter: changeCount + 1 }, ids = 'everything') => {

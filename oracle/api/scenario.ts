@@ -102,7 +102,7 @@ export const pairsOf = (steps: readonly ScenarioStep[]): ReadonlyMap<number, num
   const pairs = new Map<number, number>()
   const outstanding = new Map<number, number[]>()
   for (const [index, { kind, on }] of steps.entries()) {
-    if (kind === 'connect' || kind === 'send') outstanding.set(on, [...(outstanding.get(on) ?? []), index])
+    if (kind === 'connect' || kind === 'send') outstanding.getOrInsert(on, []).push(index)
     const oldest = kind === 'session' || kind === 'reply' ? outstanding.get(on)?.shift() : undefined
     if (oldest !== undefined) pairs.set(index, oldest)
   }

@@ -37,11 +37,7 @@ export const findSurplusEvents = (events: readonly HistoryEvent[]): readonly Sur
 
 /** Updates the watches of a session with one of its events. */
 const observe = (paths: Map<string, Watched>, line: number, event: HistoryEvent): readonly SurplusEvent[] => {
-  const watchedAt = (path: string): Watched => {
-    const watched = paths.get(path) ?? { kinds: [], reads: new Map(), evidence: [] }
-    paths.set(path, watched)
-    return watched
-  }
+  const watchedAt = (path: string): Watched => paths.getOrInsert(path, { kinds: [], reads: new Map(), evidence: [] })
   if (event.event === 'invoke' && 'watch' in event.operation && event.operation.watch === true)
     watchedAt(event.operation.path).reads.set(event.xid, event.operation.op)
   if (event.event === 'return') for (const [path, watched] of paths) onReturn(watched, path, line, event)

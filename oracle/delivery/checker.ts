@@ -149,8 +149,7 @@ class Deliveries implements DeliveryChecker {
 
   private addDelivery(event: Transfer, move: Move | undefined): void {
     const key = Zxids.show(event.zxid)
-    const delivered = this.delivered.get(key) ?? { first: event, servers: [], longestMove: move }
-    this.delivered.set(key, delivered)
+    const delivered = this.delivered.getOrInsert(key, { first: event, servers: [], longestMove: move })
     if (!delivered.servers.includes(event.server)) delivered.servers.push(event.server)
     if (move === undefined) return
     if (move.from.kind === 'Installed') this.resumptions.push(move)
@@ -162,8 +161,7 @@ class Deliveries implements DeliveryChecker {
   private checkContent(event: Transfer): Violation | undefined {
     if (event.content === undefined) return undefined
     const key = Zxids.show(event.zxid)
-    const first = this.contents.get(key) ?? event
-    this.contents.set(key, first)
+    const first = this.contents.getOrInsert(key, event)
     if (first.content === event.content) return undefined
     const property = first.kind === 'Broadcast' && event.kind === 'Broadcast' ? 'H2' : 'INTEGRITY'
     return this.report(property, [first, event], `, but server ${first.server} ${VERBS[first.kind]} different content`)

@@ -85,9 +85,7 @@ const boundariesOf = (run: NodeRun): ReadonlyMap<string, readonly Boundary[]> =>
     for (const [index, { boundary }] of changes.entries()) {
       if (boundary === undefined || index === firstRecord) continue
       const kind = JSON.stringify(changes.slice(index - 1, index + 2).map(({ words }) => words))
-      const boundaries = byKind.get(kind) ?? []
-      boundaries.push(boundary)
-      byKind.set(kind, boundaries)
+      byKind.getOrInsert(kind, []).push(boundary)
     }
   }
   return byKind

@@ -119,8 +119,7 @@ export class Claims {
 
   private lead(server: ServerId, term: number): Finding | undefined {
     this.checked.add('UNIQUE-LEADER')
-    const first = this.leaders.get(term) ?? server
-    this.leaders.set(term, first)
+    const first = this.leaders.getOrInsert(term, server)
     if (first === server) return undefined
     return { clause: 'UNIQUE-LEADER', what: `Server ${server} leads term ${term}, which server ${first} has led.` }
   }

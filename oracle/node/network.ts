@@ -165,10 +165,7 @@ export class Network {
   }
 
   private endOf(server: ServerId, peer: ServerId): End {
-    const key = `${server} ${peer}`
-    const end = this.ends.get(key) ?? { server, peer, connection: 0, inbound: [] }
-    this.ends.set(key, end)
-    return end
+    return this.ends.getOrInsert(`${server} ${peer}`, { server, peer, connection: 0, inbound: [] })
   }
 
   private delayTo({ server, peer }: End): number {

@@ -23,7 +23,7 @@ export class Proposals {
     const values = [...valuesIn(JSON.stringify(records)), ...(event.type === 'submit' ? [event.value] : [])]
     const added = values.filter((value) => this.writers.get(value)?.has(server) !== true)
     const isProposal = added.some((value) => !this.writers.has(value))
-    for (const value of added) this.writers.set(value, (this.writers.get(value) ?? new Set<ServerId>()).add(server))
+    for (const value of added) this.writers.getOrInsert(value, new Set()).add(server)
     if (!isProposal) {
       if (added.length > 0) this.leaders.delete(server)
       return []

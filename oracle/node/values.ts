@@ -125,8 +125,7 @@ export class Values {
     this.zxids.set(value, zxid)
     this.names.set(Zxids.show(zxid), `${value} (epoch ${epoch})`)
     this.add('Broadcast', server, zxid)
-    const first = this.primaries.get(epoch) ?? { server, value }
-    this.primaries.set(epoch, first)
+    const first = this.primaries.getOrInsert(epoch, { server, value })
     if (first.server === server) return undefined
     const rival = `in which server ${first.server} has broadcast ${first.value}`
     return { clause: 'UNIQUE-PRIMARY', what: `${what} in epoch ${epoch}, ${rival}.` }

@@ -90,9 +90,7 @@ export class LogGaps {
   }
 
   private logOf(server: ServerId): Log {
-    const log = this.logs.get(server) ?? { end: Zxids.ZERO, gaps: [] }
-    this.logs.set(server, log)
-    return log
+    return this.logs.getOrInsert(server, { end: Zxids.ZERO, gaps: [] })
   }
 }
 

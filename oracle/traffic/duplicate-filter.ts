@@ -18,8 +18,7 @@ export class DuplicateFilter {
 
   /** Records the notification and returns true if the server has not sent it before. */
   isNew(from: ServerId, { state, vote, round }: Notification): boolean {
-    const keys = this.seen.get(from) ?? new Set<string>()
-    this.seen.set(from, keys)
+    const keys = this.seen.getOrInsertComputed(from, () => new Set())
     const key = `${state} ${vote.leader} ${Zxids.show(vote.zxid)} ${vote.peerEpoch} ${round}`
     if (keys.has(key)) return false
     if (keys.size >= MAX_NOTIFICATIONS) keys.clear()

@@ -7,13 +7,10 @@ import type { Server } from '../../src/server/state.js'
 const knownVoters = new WeakMap<Configuration['members'], readonly ServerId[]>()
 
 /** Returns the ids of the voters. */
-export const votersIn = ({ members }: Configuration): readonly ServerId[] => {
-  const known = knownVoters.get(members)
-  if (known !== undefined) return known
-  const voters = members.filter(({ role }) => role === 'participant').map(({ id }) => id)
-  knownVoters.set(members, voters)
-  return voters
-}
+export const votersIn = ({ members }: Configuration): readonly ServerId[] =>
+  knownVoters.getOrInsertComputed(members, () =>
+    members.filter(({ role }) => role === 'participant').map(({ id }) => id),
+  )
 
 /** Returns whether `id` is a voter in the server's latest configuration. */
 export const isVoter = ({ peer }: Server, id: ServerId): boolean => votersIn(peer.configuration.lastSeen).includes(id)

@@ -19,11 +19,8 @@ import type { Report, WorldHooks } from '../world/world-hooks.js'
 /** Returns hooks that check the current session of each client. */
 export const checkRestoration = (report: Report): WorldHooks => {
   const sessions = new Map<string, SessionCheck>()
-  const sessionOf = (client: string): SessionCheck => {
-    const session = sessions.get(client) ?? new SessionCheck((what) => report('CLIENT', `${client} ${what}`))
-    sessions.set(client, session)
-    return session
-  }
+  const sessionOf = (client: string): SessionCheck =>
+    sessions.getOrInsertComputed(client, () => new SessionCheck((what) => report('CLIENT', `${client} ${what}`)))
   return {
     clientSending: (client, request) => sessionOf(client).sending(request),
     clientNotified: (client, notice, call) => {

@@ -11,7 +11,9 @@ export const makeKeyOf = (): KeyOf => {
   const numberByKey = new Map<string, number>()
   const numberByObject = new WeakMap<object, number>()
   const numberOf = (value: object): number =>
-    cached(numberByObject, value, () => cached(numberByKey, keyOf(value), () => numberByKey.size))
+    numberByObject.getOrInsertComputed(value, () =>
+      numberByKey.getOrInsertComputed(keyOf(value), () => numberByKey.size),
+    )
   const show = (part: unknown): string => {
     if (typeof part === 'object' && part !== null) return `#${numberOf(part)}`
     return typeof part === 'string' ? JSON.stringify(part) : String(part)
@@ -33,18 +35,5 @@ export const memoize = <Arguments extends readonly unknown[], Result extends obj
   compute: (...all: Arguments) => Result,
 ): ((...all: Arguments) => Result) => {
   const results = new Map<string, Result>()
-  return (...all) => cached(results, keyOf(all), () => compute(...all))
-}
-
-interface Cache<Key, Value> {
-  readonly get: (key: Key) => Value | undefined
-  readonly set: (key: Key, value: Value) => unknown
-}
-
-const cached = <Key, Value>(cache: Cache<Key, Value>, key: Key, compute: () => Value): Value => {
-  const known = cache.get(key)
-  if (known !== undefined) return known
-  const value = compute()
-  cache.set(key, value)
-  return value
+  return (...all) => results.getOrInsertComputed(keyOf(all), () => compute(...all))
 }

@@ -77,8 +77,7 @@ export class StatisticsRecorder extends Counters implements Statistics {
     if (name !== 'PING') this.requestLatency.add(latencyMs)
     if (isWrite) this.writeLatency.add(latencyMs)
     else this.readLatency.add(latencyMs)
-    if (!this.operations.has(name)) this.operations.set(name, new Histogram(MILLISECONDS))
-    this.operations.get(name)?.add(latencyMs)
+    this.operations.getOrInsertComputed(name, makeLatencyHistogram).add(latencyMs)
   }
 
   reset(): void {
@@ -206,3 +205,5 @@ const OPERATIONS: ReadonlyMap<number, Operation> = new Map([
     CHEC: [13],
   }),
 ])
+
+const makeLatencyHistogram = (): Histogram => new Histogram(MILLISECONDS)

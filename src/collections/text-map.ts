@@ -96,8 +96,7 @@ export class TextMap<V> {
       const end = start + MAX_HASHED_LENGTH
       const [parent, lastPiece] = [prefix, text.slice(start, end)]
       parent.longer ??= new Map()
-      prefix = parent.longer.get(lastPiece) ?? { text: text.slice(0, end), lastPiece, parent }
-      parent.longer.set(lastPiece, prefix)
+      prefix = parent.longer.getOrInsert(lastPiece, { text: text.slice(0, end), lastPiece, parent })
     }
     return (this.latest = prefix)
   }

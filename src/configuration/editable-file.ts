@@ -45,11 +45,7 @@ const asBytes = (text: string): Bytes => isomorphicDecode(new TextEncoder().enco
 const storedLinesOf = (text: string, bytes: Bytes): ReadonlyMap<string, Bytes[]> => {
   const stored = linesIn(bytes)
   const byText = new Map<string, Bytes[]>()
-  for (const line of linesIn(text).map(withoutEnd).toReversed()) {
-    const occurrences = byText.get(line) ?? []
-    occurrences.push(stored.pop() ?? '')
-    byText.set(line, occurrences)
-  }
+  for (const line of linesIn(text).map(withoutEnd).toReversed()) byText.getOrInsert(line, []).push(stored.pop() ?? '')
   return byText
 }
 

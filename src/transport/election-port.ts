@@ -172,9 +172,7 @@ export class ElectionPort {
   }
 
   private peerOf(server: ServerId): Peer {
-    const peer = this.peers.get(server) ?? new Peer(server)
-    this.peers.set(server, peer)
-    return peer
+    return this.peers.getOrInsertComputed(server, () => new Peer(server))
   }
 
   /** Registers a non-member. At the limit, evicts an idle non-member or the oldest, but never a member (RECFG-10). */

@@ -97,9 +97,7 @@ export class NameCache {
   }
 
   private entryOf(host: string): Entry {
-    const entry = this.entries.get(host) ?? new Entry()
-    this.entries.set(host, entry)
-    return entry
+    return this.entries.getOrInsertComputed(host, () => new Entry())
   }
 
   /** Starts or queues a lookup, unless the name has one in flight. */

@@ -55,12 +55,7 @@ export class NamePages {
   }
 
   private indexOf(names: SharedNames): Index {
-    const known = this.indexes.get(names)
-    if (known !== undefined) return known
-    const [nextName] = names
-    const index = { pages: [], bytes: 0, nextName }
-    this.indexes.set(names, index)
-    return index
+    return this.indexes.getOrInsertComputed(names, emptyIndexOf)
   }
 
   private addPage(names: SharedNames, index: Index, page: Page): void {
@@ -98,3 +93,5 @@ export class NamePages {
     }
   }
 }
+
+const emptyIndexOf = ([nextName]: SharedNames): Index => ({ pages: [], bytes: 0, nextName })

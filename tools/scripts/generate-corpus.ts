@@ -60,9 +60,8 @@ const takeCounts = async (session: Session): Promise<Counted> => {
 const branchesOf = (all: readonly Counted[]): ReadonlyMap<string, ReadonlySet<number>> => {
   const branches = new Map<string, Set<number>>()
   for (const [file, ranges] of all.flatMap((counted) => [...counted])) {
-    const offsets = branches.get(file) ?? new Set()
+    const offsets = branches.getOrInsert(file, new Set())
     for (const { startOffset } of ranges) offsets.add(startOffset)
-    branches.set(file, offsets)
   }
   return branches
 }

@@ -12,9 +12,9 @@ export const validateHistory = (history: History): string | undefined => {
   for (const call of history.calls) {
     const flaw = validateCall(call)
     if (flaw !== undefined) return `${flaw}: ${showCall(call)}`
-    const own = requests.get(call.session) ?? new Set()
+    const own = requests.getOrInsertComputed(call.session, () => new Set())
     if (own.has(call.xid)) return `two requests of a session have the same xid: ${showCall(call)}`
-    requests.set(call.session, own.add(call.xid))
+    own.add(call.xid)
     if (call.operation.op !== 'createSession') continue
     if (created.has(call.session)) return `a session is created twice: ${showCall(call)}`
     created.add(call.session)

@@ -125,6 +125,6 @@ export const byPoint = (outcomes: readonly RebuiltState[]): ReadonlyMap<string, 
   const points = new Map<string, ReplayedState[]>()
   for (const { scanned, snapshot, replayed } of outcomes)
     for (const [point, state] of replayed.states)
-      points.set(point, [...(points.get(point) ?? []), { files: scanned.files, snapshot, state }])
+      points.getOrInsert(point, []).push({ files: scanned.files, snapshot, state })
   return points
 }

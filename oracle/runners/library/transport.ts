@@ -115,11 +115,7 @@ export class Transport {
   }
 
   private connectionTo(peer: number): Connection {
-    const known = this.connections.get(peer)
-    if (known !== undefined) return known
-    const connection: Connection = new Map()
-    this.connections.set(peer, connection)
-    return connection
+    return this.connections.getOrInsertComputed(peer, () => new Map())
   }
 }
 

@@ -56,8 +56,9 @@ export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
         host.report('LIVENESS', `server ${id} stops itself: ${effect.reason}`)
     },
     stepped: ({ id, config, event, before, after, effects }) => {
-      const own = state.activities.get(id) ?? makeActivity(id, before, budgetsOf(host.nodeOf(id) ?? host.options))
-      state.activities.set(id, own)
+      const own = state.activities.getOrInsertComputed(id, () =>
+        makeActivity(id, before, budgetsOf(host.nodeOf(id) ?? host.options)),
+      )
       checkStep(state, { own, nowMs: host.nowMs(), event, before, after, effects }, config)
     },
     stopped: (id) => {

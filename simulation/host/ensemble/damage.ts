@@ -171,8 +171,7 @@ const superblocks = new WeakMap<Uint8Array, Superblock | undefined>()
 /** Returns undefined if the superblock is missing or invalid. */
 export const superblockOf = (disk: SimulatedDisk): Superblock | undefined => {
   const bytes = disk.read(disk.paths().find((each) => basename(each) === SUPERBLOCK) ?? '')
-  if (!superblocks.has(bytes)) superblocks.set(bytes, decodeSuperblock(bytes))
-  return superblocks.get(bytes)
+  return superblocks.getOrInsertComputed(bytes, decodeSuperblock)
 }
 
 /** Returns the reason why a server need not notice this damage to a data file, if there is one. */

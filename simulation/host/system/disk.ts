@@ -166,11 +166,8 @@ const syncEntries = (directory: Directory, covered = directory.pending): void =>
 /** Copies the directories with their pending changes. Contents are never modified, so both sides can share them. */
 const copyOf = (directories: ReadonlyMap<string, Directory>): Map<string, Directory> => {
   const copies = new Map<Inode, Inode>()
-  const copyInode = (inode: Inode): Inode => {
-    const copy = copies.get(inode) ?? { ...inode, pending: inode.pending.map((each) => ({ ...each })) }
-    copies.set(inode, copy)
-    return copy
-  }
+  const copyInode = (inode: Inode): Inode =>
+    copies.getOrInsertComputed(inode, () => ({ ...inode, pending: inode.pending.map((each) => ({ ...each })) }))
   return mapValues(directories, ({ current, durable, pending }) => ({
     current: mapValues(current, copyInode),
     durable: mapValues(durable, copyInode),
@@ -342,17 +339,14 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     copy: () => makeDisk(copyOf(directories)),
     restart: (survival) => {
       const inodes = new Map<Inode, Inode>()
-      const survivor = (inode: Inode): Inode => {
-        const known = inodes.get(inode)
-        if (known !== undefined) return known
-        const content = inode.pending.reduce((result, { apply, isStored }) => {
-          const kept = isStored ? 1 : survival()
-          return kept === 0 ? result : apply(result, kept)
-        }, inode.durable)
-        const fresh: Inode = { ...inode, current: content, durable: content, pending: [] }
-        inodes.set(inode, fresh)
-        return fresh
-      }
+      const survivor = (inode: Inode): Inode =>
+        inodes.getOrInsertComputed(inode, () => {
+          const content = inode.pending.reduce((result, { apply, isStored }) => {
+            const kept = isStored ? 1 : survival()
+            return kept === 0 ? result : apply(result, kept)
+          }, inode.durable)
+          return { ...inode, current: content, durable: content, pending: [] }
+        })
       const survivors = mapValues(directories, (directory): Directory => {
         const entries = new Map(directory.durable)
         for (const each of directory.pending) if (survival() !== 0) changeEntries(entries, each)
@@ -402,8 +396,7 @@ export const makeDisk = (directories = new Map<string, Directory>()): SimulatedD
     status: async (location) => {
       const inode = inodeAt(location)
       if (inode === undefined) return undefined
-      const id = ids.get(inode) ?? String(++lastId)
-      ids.set(inode, id)
+      const id = ids.getOrInsertComputed(inode, () => String(++lastId))
       return { id, size: inode.current.length }
     },
     rename: (from, to) =>

@@ -32,9 +32,7 @@ export class Node {
   ) {}
 
   linkTo(other: Node): Link {
-    const link = this.links.get(other) ?? new Link()
-    this.links.set(other, link)
-    return link
+    return this.links.getOrInsertComputed(other, () => new Link())
   }
 
   /** Closes the ports and connections of a process that has died. */

@@ -45,9 +45,7 @@ export class Fingerprint {
 
   /** Mixes in a string. There are few distinct strings, so their hashes are cached. */
   private mixString(text: string): void {
-    const stringHash = this.stringHashes.get(text) ?? hashOf(text)
-    this.stringHashes.set(text, stringHash)
-    this.mix(stringHash)
+    this.mix(this.stringHashes.getOrInsertComputed(text, hashOf))
   }
 }
 

@@ -92,10 +92,9 @@ export class WatchRegistry {
   }
 
   private subscriberOf(watcher: Watcher, signal: AbortSignal | undefined): Subscriber {
-    const ofSignal = this.subscribers.get(signal ?? NO_SIGNAL) ?? new WeakMap<Watcher, Subscriber>()
+    const ofSignal = this.subscribers.getOrInsertComputed(signal ?? NO_SIGNAL, () => new WeakMap())
     const onAbort = (): void => this.removeAll(subscriber)
-    const subscriber: Subscriber = ofSignal.get(watcher) ?? { watcher, signal, paths: new TextSet(), onAbort }
-    this.subscribers.set(signal ?? NO_SIGNAL, ofSignal.set(watcher, subscriber))
+    const subscriber: Subscriber = ofSignal.getOrInsert(watcher, { watcher, signal, paths: new TextSet(), onAbort })
     return subscriber
   }
 

@@ -88,13 +88,7 @@ const withoutDuplicates = (acl: readonly Acl[]): readonly Acl[] => {
 /** Compiled ACLs, cached by object identity. This is safe because ACLs are immutable. */
 const compiled = new WeakMap<readonly Acl[], CompiledAcl>()
 
-const compiledAclOf = (acl: readonly Acl[]): CompiledAcl => {
-  const known = compiled.get(acl)
-  if (known !== undefined) return known
-  const access = compile(acl)
-  compiled.set(acl, access)
-  return access
-}
+const compiledAclOf = (acl: readonly Acl[]): CompiledAcl => compiled.getOrInsertComputed(acl, compile)
 
 /** Expands one ACL entry. Returns an empty array if the entry is invalid. */
 const expandEntry = (entry: Acl, ids: readonly Id[], { sasl, x509 }: EnabledSchemes): readonly Acl[] => {

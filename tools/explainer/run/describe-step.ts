@@ -48,9 +48,8 @@ export const describeOutcome = (before: Server, after: Server, effects: readonly
     const description = describeEffect(effect)
     if (description === undefined) continue
     const [what, to] = typeof description === 'string' ? [description, undefined] : description
-    const recipients = recipientsByText.get(what) ?? []
+    const recipients = recipientsByText.getOrInsert(what, [])
     if (to !== undefined) recipients.push(to)
-    recipientsByText.set(what, recipients)
   }
   return [
     ...(showRole(before) === showRole(after) ? [] : [`is now ${showRole(after)}`]),

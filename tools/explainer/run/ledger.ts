@@ -70,15 +70,14 @@ interface Commits {
 
 /** Creates an append-only set of entries. With an injected bug, one zxid can have several transactions. */
 const makeCommits = (): Commits => {
-  const byZxid = new Map<string, readonly { readonly entry: Entry<Transaction>; readonly index: number }[]>()
+  const byZxid = new Map<string, { readonly entry: Entry<Transaction>; readonly index: number }[]>()
   let count = 0
   const isAmongFirst = (limit: number, entry: Entry<Transaction>): boolean =>
     (byZxid.get(Zxids.show(entry.zxid)) ?? []).some((known) => known.index < limit && isSameEntry(entry, known.entry))
   return {
     add: (entry) => {
       if (isAmongFirst(count, entry)) return
-      const key = Zxids.show(entry.zxid)
-      byZxid.set(key, [...(byZxid.get(key) ?? []), { entry, index: count }])
+      byZxid.getOrInsert(Zxids.show(entry.zxid), []).push({ entry, index: count })
       count += 1
     },
     soFar: () => {

@@ -149,8 +149,7 @@ const animateMessages = (intervals: readonly Interval[], totalMs: number): reado
     ] as const)
       for (const shape of drawNarrowMessages(moment.view, next?.view, progress)) {
         const { key = '' } = shape.attributes
-        const track = tracks.get(key) ?? { shape, shown: [], points: [] }
-        tracks.set(key, track)
+        const track = tracks.getOrInsert(key, { shape, shown: [], points: [] })
         track.shown.push(interval)
         track.points.push([atMs, showPoint(positionOf(shape))])
       }

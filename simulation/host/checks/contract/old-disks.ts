@@ -54,8 +54,7 @@ export class OldDiskCheck implements HostHooks {
   }
 
   beforeEffects({ after: { peer, service }, before, effects, event, id }: HostStep): void {
-    const elector = this.electors.get(id) ?? newElector(peer)
-    this.electors.set(id, elector)
+    const elector = this.electors.getOrInsertComputed(id, () => newElector(peer))
     const wasLooking = before.peer.role.kind === 'Looking'
     elector.peer = peer
     if (wasLooking && event.kind === 'Notified' && knownVoters(before.peer).includes(event.from)) {

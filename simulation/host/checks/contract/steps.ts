@@ -78,9 +78,7 @@ export class StepCheck implements HostHooks {
       if (effect.kind === 'InstallSnapshot') this.deliver(logs.endingAt(effect.zxid))
       const channel = channelOf(effect)
       if (channel === undefined) continue
-      const queue = this.postponed.get(channel) ?? []
-      queue.push({ effect, delivered: this.delivered })
-      this.postponed.set(channel, queue)
+      this.postponed.getOrInsert(channel, []).push({ effect, delivered: this.delivered })
     }
   }
 

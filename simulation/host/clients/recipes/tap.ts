@@ -185,7 +185,7 @@ class Line {
     const isThrottled = fault === 'throttle' && request.op !== 'auth' && request.op !== 'closeSession'
     // A client must leave a server that has not restored its watches.
     this.isDisturbed ||= isThrottled && xid === XID.setWatches
-    this.faults.set(xid, [...(this.faults.get(xid) ?? []), fault === 'throttle' && !isThrottled ? undefined : fault])
+    this.faults.getOrInsert(xid, []).push(fault === 'throttle' && !isThrottled ? undefined : fault)
     // A harmless request keeps the place of the refusal among the responses.
     this.forward(isThrottled ? encoded(encodeClientRequest, { xid, request: { op: 'whoAmI' } }) : frame)
   }

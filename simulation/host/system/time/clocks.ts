@@ -63,8 +63,7 @@ const formats = new WeakMap<object, unknown>()
 const gettingFormat: Handler = {
   apply: (get, formatter): unknown => {
     const format = Reflect.apply(get, formatter, []) as CallableFunction
-    if (!formats.has(format)) formats.set(format, new Proxy(format, formatting))
-    return formats.get(format)
+    return formats.getOrInsertComputed(format, () => new Proxy(format, formatting))
   },
 }
 
@@ -129,10 +128,7 @@ const withEnd: Completion = ({ nowMs }, args) => {
 /** Node creates some events itself, such as `abort`. Those get their time when the program first reads it. */
 const timeStamps = new WeakMap<object, number>()
 
-const stamp = ({ nowMs }: Time, event: object): number | undefined => {
-  if (!timeStamps.has(event)) timeStamps.set(event, nowMs())
-  return timeStamps.get(event)
-}
+const stamp = ({ nowMs }: Time, event: object): number => timeStamps.getOrInsertComputed(event, () => nowMs())
 
 const constructingEvents: Handler = {
   construct: (original, args: Arguments, target): object => {

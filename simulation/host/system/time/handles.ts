@@ -75,8 +75,7 @@ export class Timeout {
   }
 
   [Symbol.toPrimitive](): number {
-    const own = numbered.get(this.#time) ?? { count: 0, pending: new Map<string, Timeout>() }
-    numbered.set(this.#time, own)
+    const own = numbered.getOrInsertComputed(this.#time, () => ({ count: 0, pending: new Map() }))
     this.#number ??= FIRST_NUMBER + own.count++
     if (!this._destroyed) own.pending.set(`${this.#number}`, this)
     return this.#number

@@ -15,8 +15,7 @@ const replaceIn = (places: readonly Place[], handler: Handler): Restore => {
     const original: unknown = Reflect.get(owner, name)
     if (typeof original !== 'function') return []
     const isInherited = !Object.hasOwn(owner, name)
-    const proxy = proxies.get(original) ?? new Proxy(original, traps)
-    proxies.set(original, proxy)
+    const proxy = proxies.getOrInsertComputed(original, () => new Proxy(original, traps))
     Reflect.set(owner, name, proxy)
     return { owner, name, original, proxy, isInherited }
   })

@@ -17,8 +17,7 @@ const certificates = new WeakMap<Socket, X509Certificate | undefined>()
 /** Returns the peer's verified certificate, or undefined for a plaintext or unauthenticated connection. */
 const provenCertificate = (socket: Socket): X509Certificate | undefined => {
   if (!(socket instanceof TLSSocket && socket.authorized)) return undefined
-  if (!certificates.has(socket)) certificates.set(socket, socket.getPeerX509Certificate())
-  return certificates.get(socket)
+  return certificates.getOrInsertComputed(socket, () => socket.getPeerX509Certificate())
 }
 
 let asn1: typeof Asn1 | undefined
