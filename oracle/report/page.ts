@@ -1,6 +1,6 @@
 /** Renders verdicts as HTML. */
 import { diagramRegion, renderHtmlPage, section } from '../../simulation/reports/html-page.js'
-import { escapeText } from '../../simulation/reports/markup.js'
+import { escapeText } from '../../src/text/markup.js'
 import type { SvgItem } from '../../simulation/reports/sequence-svg.js'
 import { sequenceSvg } from '../../simulation/reports/sequence-svg.js'
 import type { Coverage, Evidence, Verdict, Violation } from '../verdict.js'

@@ -1,6 +1,6 @@
 /** Renders a simulated run as an HTML page. */
 import { diagramRegion, renderHtmlPage, section } from '../reports/html-page.js'
-import { escapeText } from '../reports/markup.js'
+import { escapeText } from '../../src/text/markup.js'
 import type { NoteStyle, SvgItem } from '../reports/sequence-svg.js'
 import { sequenceSvg } from '../reports/sequence-svg.js'
 import type { RunReport } from '../checks/report.js'

@@ -1,5 +1,5 @@
 /** Self-contained HTML pages. They need no scripts or network access, so they stay readable as build artefacts. */
-import { escapeText } from './markup.js'
+import { escapeText } from '../../src/text/markup.js'
 import { STYLE } from './page-style.js'
 
 export interface HtmlPage {

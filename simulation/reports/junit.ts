@@ -4,7 +4,7 @@
  * junit-report-builder 5.1 is not used because it escapes only the first `]]>` of a text, which allows markup
  * injection.
  */
-import { escapeAttribute, escapeText } from './markup.js'
+import { escapeAttribute, escapeText } from '../../src/text/markup.js'
 
 export interface TestSuite {
   readonly name: string

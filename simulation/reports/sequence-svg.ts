@@ -1,6 +1,6 @@
 /** Renders a sequence diagram as SVG, with one column per server and time running downward. */
 import type { ServerId } from '../../src/core/configuration.js'
-import { escapeText } from './markup.js'
+import { escapeText } from '../../src/text/markup.js'
 import type { SequenceItem } from './sequence.js'
 import { wrap } from './columns.js'
 

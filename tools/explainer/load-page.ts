@@ -1,7 +1,7 @@
 /** Loads the explainer, a self-contained HTML page that can embed a simulated run. */
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { escapeText } from '../../simulation/reports/markup.js'
+import { escapeText } from '../../src/text/markup.js'
 import { makeDirectorySync } from '../../src/host/node/make-directory.js'
 import { readProjectFile } from '../../src/host/node/project.js'
 import { renderDocumentation } from './documentation.js'

@@ -1,6 +1,6 @@
 /** Renders the project's own Markdown for the explainer. Text from a run, such as a node's name, never comes here. */
 import { Marked } from 'marked'
-import { escapeText } from '../../simulation/reports/markup.js'
+import { escapeText } from '../../src/text/markup.js'
 import { readProjectFile } from '../../src/host/node/project.js'
 
 /** Pages link to scenarios at the address of `npm run explain`. */

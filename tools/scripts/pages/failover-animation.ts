@@ -13,7 +13,7 @@ import { motionMs } from '../../explainer/stage/pacing.js'
 import { captionAt, momentsOf, openPreset, seek } from '../../explainer/stage/player.js'
 import type { Shape } from '../../explainer/stage/shape.js'
 import { showPoint } from '../../explainer/stage/shape.js'
-import { escapeText } from '../../../simulation/reports/markup.js'
+import { escapeText } from '../../../src/text/markup.js'
 import { FRAME, drawNarrowMessages, drawNarrowStage, positionOf } from './narrow-stage.js'
 
 /** Pixels per unit on a wide screen. Without a size of its own, the image would grow to the width of the page. */

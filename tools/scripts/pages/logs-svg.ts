@@ -4,7 +4,7 @@
  * A picture is a stack of *panels*. A panel has one *row* per server, and a row has one *cell* per log entry. The draw
  * functions return SVG elements. All coordinates are in pixels, and `y` is the top edge.
  */
-import { escapeText } from '../../../simulation/reports/markup.js'
+import { escapeText } from '../../../src/text/markup.js'
 
 /** The state of a log entry. `open` means logged but uncommitted, and `cut` means truncated. */
 export type Shade = 'committed' | 'open' | 'cut' | 'missing'
