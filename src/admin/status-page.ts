@@ -2,6 +2,7 @@
 import { show } from '../core/zxid.js'
 import { showAddress } from '../addresses/host-port.js'
 import { showBytes, showCount, showDuration, showRounded } from '../text/quantities.js'
+import { escapeText } from '../text/markup.js'
 import { plainLine } from '../text/plain-text.js'
 import { SAMPLE_COUNT, SAMPLE_INTERVAL_MS } from './recent-rates.js'
 import type { Rates } from './recent-rates.js'
@@ -35,8 +36,7 @@ ${showPeriods(view)}
 }
 
 /** Escapes HTML markup and control characters in untrusted text, such as host names. */
-const escape = (text: string): string =>
-  plainLine(text, MAX_TEXT_LENGTH).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)
+const escape = (text: string): string => escapeText(plainLine(text, MAX_TEXT_LENGTH))
 
 /** The maximum number of characters shown for a host name or a reason. */
 const MAX_TEXT_LENGTH = 300

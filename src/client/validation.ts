@@ -1,4 +1,8 @@
-/** Run-time checks of arguments, for callers without a type checker. Messages omit values, which may be secrets. */
+/**
+ * Run-time checks of arguments, for callers without a type checker. Messages omit values, which may be secrets.
+ *
+ * These rules do not use io-ts. With equally good messages, it saves no code, and makes `zab/client` a fifth larger.
+ */
 import { ZooKeeperError } from './error.js'
 
 /** Returns the problem with the value called `name`, or undefined if the value is valid. */

@@ -1,4 +1,5 @@
 /** Converts between a fixed buffer and strings with one byte per character. */
+import { isomorphicDecode, isomorphicEncode } from '@exodus/bytes/encoding-lite.js'
 
 /** Pure code otherwise avoids Node's `Buffer`. This part only converts bytes. Browsers lack it, and its types. */
 declare const Buffer: { readonly from: (memory: ArrayBufferLike, offset: number, length: number) => Bytes } | undefined
@@ -15,12 +16,15 @@ export interface Latin1 {
   readonly write: (text: string) => void
 }
 
-/** Returns the conversions. Node converts several times faster than a loop. */
+/**
+ * Returns the conversions. The server uses `Buffer`, because the library allocates an array for each call. Neither uses
+ * `TextDecoder('latin1')`, which means Windows-1252 and so changes bytes such as 0x80.
+ */
 export const latin1Of = (bytes: Uint8Array): Latin1 => {
   if (typeof Buffer === 'undefined')
     return {
-      read: (start, end) => Array.from(bytes.subarray(start, end), (byte) => String.fromCharCode(byte)).join(''),
-      write: (text) => bytes.set(Array.from(text, (character) => character.charCodeAt(0))),
+      read: (start, end) => isomorphicDecode(bytes.subarray(start, end)),
+      write: (text) => bytes.set(isomorphicEncode(text)),
     }
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   return {

@@ -55,7 +55,7 @@ describe('the status page', () => {
     if (first === undefined) throw new Error('no members')
     const members = [{ ...first, host: '<img src=x>"&\u202e' }, ...rest]
     const page = show({ ...view, own: { ...view.own, configuration: { ...view.own.configuration, members } } })
-    expect(page).toContain('&#60;img src=x&#62;&#34;&#38;\\u202e:2888')
+    expect(page).toContain('&lt;img src=x&gt;&quot;&amp;\\u202e:2888')
     expect(page).not.toContain('<img')
   })
 
@@ -65,7 +65,7 @@ describe('the status page', () => {
     ['localhost', '127.0.0.1', 'http', 'http://127.0.0.1:8081/'],
     ['zoo2', '127.0.0.1', 'http', undefined],
     ['zoo2', undefined, 'http', undefined],
-    ['"><img>', '::', 'http', 'http://&#34;&#62;&#60;img&#62;:8081/'],
+    ['"><img>', '::', 'http', 'http://&quot;&gt;&lt;img&gt;:8081/'],
   ] as const)('links to the leader %s, whose page listens on %s with %s, as %s', (leader, host, scheme, url) => {
     const members = view.own.configuration.members.map((each) => (each.id === 2 ? { ...each, host: leader } : each))
     const page = show({

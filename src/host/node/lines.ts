@@ -1,6 +1,5 @@
 /** Streams the lines of a script, a dump, a client history or a trace with bounded memory. */
 import { createReadStream } from 'node:fs'
-import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { fileErrorOf, InputError } from '../small-file.js'
 import { showError } from '../../text/configuration-error.js'
 import { textIn } from '../../text/utf8.js'
@@ -23,9 +22,9 @@ export async function* linesOf(file: string, maxBytes = MAX_LINE_BYTES): AsyncGe
     throw new InputError(`${file === STANDARD_INPUT ? 'standard input' : file}:${number}: ${problem}`)
   }
   const takeLines = (): readonly string[] => {
-    const bytes = Buffer.concat(parts.splice(0))
+    const text = textIn(Buffer.concat(parts.splice(0))) ?? refuse(NOT_UTF8)
     // Any line may begin with a byte-order mark, because users concatenate files. A lone CR ends a line too.
-    const lines = (textIn(bytes) ?? refuse(whyNotText(bytes))).replaceAll(/^\ufeff|\r?\n$|\r$/g, '').split('\r')
+    const lines = text.replaceAll(/^\ufeff|\r?\n$|\r$/g, '').split('\r')
     number += lines.length
     length = 0
     return lines
@@ -37,7 +36,7 @@ export async function* linesOf(file: string, maxBytes = MAX_LINE_BYTES): AsyncGe
       length += part.length
       parts.push(part)
       // A zero byte is valid UTF-8, but it is the only sign of UTF-16 without a mark.
-      if (part.includes(0)) refuse(whyNotText(parts[0] ?? part))
+      if (part.includes(0)) refuse(NOT_UTF8)
       if (length > maxBytes)
         refuse(`the line is too long (over ${maxBytes / MIB} MiB). Check that it is the right file`)
       if (part.at(-1) === LINE_FEED) for (const line of takeLines()) yield line
@@ -46,10 +45,8 @@ export async function* linesOf(file: string, maxBytes = MAX_LINE_BYTES): AsyncGe
   return undefined
 }
 
-const whyNotText = (line: Uint8Array): string =>
-  getBOMEncoding(line)?.startsWith('utf-16')
-    ? 'the text is in UTF-16. Convert it with "iconv -f UTF-16 -t UTF-8"'
-    : 'the line has invalid UTF-8 or a zero byte. Save the file as UTF-8, or unpack it if it is compressed. Binary data needs an encoding such as base64'
+const NOT_UTF8 =
+  'the line has invalid UTF-8 or a zero byte. Save the file as UTF-8, or unpack it if it is compressed. If it is in UTF-16, convert it with "iconv -f UTF-16 -t UTF-8". Binary data needs an encoding such as base64'
 
 async function* chunksOf(file: string): AsyncGenerator<Buffer, void> {
   try {

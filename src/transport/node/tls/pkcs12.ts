@@ -1,8 +1,9 @@
 /**
  * Reads PKCS#12 (RFC 7292), the default key store format since Java 9.
  *
- * Node's own reader trusts every certificate bundled with a key, and rejects files without a key. This reader only
- * extracts the contents, so the trust store alone determines trust.
+ * Node's own readers do not suffice. The `pfx` option of TLS trusts every certificate bundled with a key, and rejects
+ * files without a key. `crypto.parsePKCS12` omits the attribute with which keytool marks a trusted entry. This reader
+ * extracts the contents with that mark, so the trust store alone determines trust.
  *
  * A file is a list of safes, which may be encrypted. Each safe holds bags, and each bag holds one key or certificate. A
  * shrouded key bag holds an encrypted key.
