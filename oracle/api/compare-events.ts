@@ -44,7 +44,7 @@ export const compareEvents = (transcript: Transcript): Findings => {
   const isRedundant = (event: ExpectedEvent): boolean =>
     event.type === 'NodeDeleted' &&
     opAt(steps, event.cause).startsWith('setWatches') &&
-    [...partners.keys()].some((other) => isSame(other, event) && other.cause === event.cause)
+    partners.keys().some((other) => isSame(other, event) && other.cause === event.cause)
   return [
     ...expected.flatMap((event) =>
       !partners.has(event) && isRedundant(event)

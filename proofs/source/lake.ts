@@ -1,7 +1,7 @@
 /** Builds a Lean project with its build tool, lake. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { createInterface } from 'node:readline'
@@ -27,12 +27,8 @@ export interface BuildOptions {
 
 /** Builds a temporary copy of the files, so that no earlier result is reused. Rejects if lake is missing. */
 export const buildWithLake = async (files: Files, options: BuildOptions): Promise<Build> => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'zab-lean-'))
-  try {
-    return await buildIn(directory, files, options)
-  } finally {
-    rmSync(directory, { recursive: true, force: true })
-  }
+  using directory = mkdtempDisposableSync(path.join(tmpdir(), 'zab-lean-'))
+  return await buildIn(directory.path, files, options)
 }
 
 /**

@@ -69,7 +69,7 @@ export const clientTlsOf = (
   }
   const latest = new Map(lines.map((line) => [line.key, line]))
   const { problems, settings } = readSettings(latest, locate)
-  const objectionable = [...latest.values()].find((line) => objectionTo(line) !== undefined)
+  const objectionable = latest.values().find((line) => objectionTo(line) !== undefined)
   const problem = objectionable === undefined ? problems[0] : objectionTo(objectionable)
   return problem === undefined ? right(settings) : fail(problem)
 }

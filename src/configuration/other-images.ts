@@ -176,7 +176,7 @@ const CONFLUENT: readonly Row[] = [
     isLost: (host, { settings }) =>
       !isWildcardHost(host) &&
       settings.get('clientPortAddress') !== host &&
-      ![...settings.values()].some((line) => line.includes(`;${host}:`)),
+      !settings.values().some((line) => line.includes(`;${host}:`)),
   },
 ]
 

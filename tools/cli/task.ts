@@ -58,7 +58,7 @@ export const runTask = async <Result>(
 const startInterruptibly = <Result>(work: () => Result | Promise<Result>): Promise<Result> | undefined => {
   let started: Promise<Result> | undefined
   const start = (): void => {
-    started = new Promise((resolve) => resolve(work()))
+    started = Promise.try(work)
   }
   try {
     runInNewContext('start()', { start }, { breakOnSigint: true })

@@ -58,7 +58,7 @@ export const probe = async (
     options,
   )
   const transcripts = [...transcriptsIn(plays.results.values()), ...plays.unattributed]
-  const obstacle = [...plays.results.values()].find((result) => result.kind === 'NotRun')?.reason
+  const obstacle = plays.results.values().find((result) => result.kind === 'NotRun')?.reason
   if (transcripts.length === 0) {
     const remedy = 'The server must let a client without credentials create a node under /.'
     return left(`Cannot probe ${target.servers.map(showAddress).join(',')}: ${obstacle}. ${remedy}`)

@@ -113,13 +113,13 @@ class Life {
   }
 
   private submit(value: string): void {
-    new Promise((resolve) => resolve(this.submitHandler?.(value))).catch((error: unknown) =>
+    Promise.try(() => this.submitHandler?.(value)).catch((error: unknown) =>
       this.channel.log(`the submission of ${value} failed`, error),
     )
   }
 
   private read(id: number): void {
-    new Promise((resolve) => resolve(this.readHandler?.())).then(
+    Promise.try(() => this.readHandler?.()).then(
       (count) => {
         if (typeof count === 'number' && Number.isSafeInteger(count) && count >= 0)
           this.outbox.add({ type: 'result', id, count })

@@ -89,7 +89,7 @@ export class Transport {
       if (connection === this.connectionTo(from)) this.post(from, { value: this.toJson(result), $, id })
     }
     this.dispatch((handler) => {
-      new Promise((resolve) => resolve(handler(value, from))).then(
+      Promise.try(handler, value, from).then(
         (result) => respond('response', result),
         (error: unknown) => respond('error', error),
       )

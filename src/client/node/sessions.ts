@@ -73,7 +73,7 @@ export const runInSessions = async (
 export const guarded =
   (onRetry: RunInSessionsOptions['onRetry']) =>
   (error: unknown): void => {
-    new Promise((resolve) => resolve(onRetry?.(error))).catch((failure: unknown) =>
+    Promise.try(() => onRetry?.(error)).catch((failure: unknown) =>
       process.emitWarning('The option onRetry of zab/client failed.', {
         code: 'ZAB_CALLBACK_FAILED',
         detail: inspect(failure),

@@ -102,7 +102,7 @@ class FrozenDisk implements Disk {
   }
 
   isShortened(): boolean {
-    return [...this.files.values()].some((file) => file instanceof FrozenFile && file.isShortened)
+    return this.files.values().some((file) => file instanceof FrozenFile && file.isShortened)
   }
 
   async close(): Promise<void> {

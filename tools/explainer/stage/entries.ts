@@ -52,7 +52,7 @@ export const progressOf = (cell: Cell, { standing }: ServerView): keyof typeof P
 const isGap = ({ columns, rows }: Logs, log: ReadonlyMap<string, Cell>, zxid: string): boolean => {
   const later = columns.slice(columns.indexOf(zxid)).flatMap((column) => log.get(column) ?? [])
   return (
-    [...rows.values()].some((row) => row.get(zxid)?.isCommitted) &&
+    rows.values().some((row) => row.get(zxid)?.isCommitted) &&
     later.some(({ isCommitted }) => isCommitted) &&
     later.every(({ stage }) => stage !== 'snapshot')
   )
