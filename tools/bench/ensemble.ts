@@ -12,9 +12,10 @@ import type { ZooCfgValues } from '../../src/launcher/plan.js'
 import { loopbackSpecs, PORTS_PER_SERVER } from '../../src/launcher/plan.js'
 import { reserveRange } from '../../src/launcher/node/ports.js'
 import type { ServerStatus } from '../../src/launcher/node/readiness.js'
-import { awaitStatuses } from '../../src/launcher/node/readiness.js'
+import { awaitStatuses, exitError } from '../../src/launcher/node/readiness.js'
 import { planEnsemble } from '../local/layout.js'
 import type { BenchOptions, Contender } from './options.js'
+import { writeUntil } from './probe.js'
 
 const SERVE_LIMIT_MS = 60_000
 const POLL_INTERVAL_MS = 100
@@ -91,3 +92,18 @@ export const awaitZxid = ({ servers }: Ensemble, zxid: bigint, stop: AbortSignal
   awaitStatuses(servers, { limitMs, intervalMs: CATCH_UP_POLL_INTERVAL_MS, stop }, (statuses) =>
     statuses.every((status) => status !== undefined && status.zxid >= zxid) ? true : undefined,
   )
+
+/**
+ * Returns the `performance.now()` time of the first acknowledged write. Rejects after `limitMs` or if a server exits.
+ */
+export const awaitFirstWrite = async (ensemble: Ensemble, limitMs: number, stop: AbortSignal): Promise<number> => {
+  const failure = new AbortController()
+  for (const server of ensemble.servers) void exitError(server).then((error) => failure.abort(error))
+  try {
+    const either = AbortSignal.any([stop, failure.signal])
+    const { atMs } = await writeUntil(addressesOf(ensemble), () => true, limitMs, either)
+    return atMs
+  } catch (error) {
+    throw failure.signal.aborted ? failure.signal.reason : error
+  }
+}

@@ -11,15 +11,11 @@ import { cpuUsOf, largestMiB } from './usage.js'
 export const measureIdle = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
   options.progress.step(`${ensemble.contender.name}: idle sessions`)
   await awaitLeader(ensemble, options.stop)
-  const load = await startLoad(options, jobOf(ensemble, options, 'idle'))
+  await using load = await startLoad(options, jobOf(ensemble, options, 'idle'))
   const wait = (seconds: number) => load.run({ operation: 'read', operations: 0, seconds })
-  try {
-    await wait(options.warmupSeconds)
-    const cpuBeforeUs = cpuUsOf(pidsOf(ensemble))
-    const { seconds } = await wait(options.seconds)
-    const cpuUs = cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs
-    return { idleCpuMsPerSecond: [cpuUs / 1000 / seconds], idleMiB: [largestMiB(pidsOf(ensemble))] }
-  } finally {
-    await load.close()
-  }
+  await wait(options.warmupSeconds)
+  const cpuBeforeUs = cpuUsOf(pidsOf(ensemble))
+  const { seconds } = await wait(options.seconds)
+  const cpuUs = cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs
+  return { idleCpuMsPerSecond: [cpuUs / 1000 / seconds], idleMiB: [largestMiB(pidsOf(ensemble))] }
 }

@@ -11,14 +11,13 @@ import { showCount } from '../../src/text/quantities.js'
 /** The time for opening or closing sessions, and the extra time of a turn for draining outstanding requests. */
 const GRACE_MS = 60_000
 
-export interface Load {
+/** Its disposal closes the sessions, and waits until the client has exited. */
+export interface Load extends AsyncDisposable {
   /** Generates load for one turn. Rejects if a request fails, or if the client fails or times out. */
   readonly run: (turn: Turn) => Promise<LoadOutcome>
-  /** Closes the sessions and waits until the client has exited. */
-  readonly close: () => Promise<void>
 }
 
-/** Starts the load client and waits until it is ready. The caller must close it, unless this function rejects. */
+/** Starts the load client and waits until it is ready. The caller must dispose of it, unless this function rejects. */
 export const startLoad = async ({ load, progress, stop }: BenchOptions, job: Job): Promise<Load> => {
   const child = spawn(process.execPath, [...load, JSON.stringify(job)], {
     stdio: ['pipe', 'pipe', 'inherit'],
@@ -56,7 +55,7 @@ export const startLoad = async ({ load, progress, stop }: BenchOptions, job: Job
       if (report.outcome.errors > 0) throw new Error(`${report.outcome.errors} ${turn.operation} requests failed`)
       return report.outcome
     },
-    close: async () => {
+    [Symbol.asyncDispose]: async () => {
       child.stdin.end()
       await within(0, ended)
     },

@@ -6,13 +6,12 @@
  */
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { buildCuratorHolder } from './cache/curator.js'
 import { problemsOf, renderGrowth } from './growth/render.js'
 import { runGrowth } from './growth/measure-rows.js'
 import { parseCommand } from './parse-command.js'
-import type { BenchOptions, Contender, Phase } from './options.js'
+import type { BenchOptions, BenchSize, Contender, Phase } from './options.js'
 import { PHASES } from './options.js'
 import { integerBetween, refuseRepeatedOptions, stopOnSignal } from '../cli/command.js'
 import { durationOption } from '../cli/duration.js'
@@ -25,22 +24,12 @@ import { runBench } from './rounds.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
 import { checkout } from '../../src/host/node/project.js'
 
-interface Flags {
+interface Flags extends Omit<BenchSize, 'seconds' | 'sizeBytes' | 'warmupSeconds'> {
   readonly only?: readonly Phase[]
-  readonly write: 'create' | 'set'
-  readonly servers: number
-  readonly observers: number
-  readonly sessions: number
-  readonly outstanding: number
   readonly size: number
-  readonly operations: number
   /** In milliseconds, like `warmup`. */
   readonly budget: number
   readonly warmup: number
-  readonly kills: number
-  readonly starts: number
-  readonly nodes: number
-  readonly rate: number
   readonly rounds?: number
   readonly against?: Contender['command']
   readonly name: string
@@ -129,33 +118,24 @@ const ours: Contender = {
 
 const floor: Contender = {
   name: 'floor',
-  command: (zooCfg) => [process.execPath, fileURLToPath(new URL('floor.js', import.meta.url)), zooCfg],
+  command: (zooCfg) => [process.execPath, path.join(import.meta.dirname, 'floor.js'), zooCfg],
 }
 
 /** Translates the flags into the settings of the benchmark. */
 const settingsOf = (flags: Flags) => ({
+  ...flags,
   ours,
   floor,
   theirs: flags.against && { name: flags.name, command: flags.against },
   rounds: flags.rounds ?? (flags.against === undefined ? 1 : COMPARISON_ROUNDS),
-  servers: flags.servers,
-  observers: flags.observers,
-  sessions: flags.sessions,
-  outstanding: flags.outstanding,
   sizeBytes: flags.size,
-  write: flags.write,
-  operations: flags.operations,
   seconds: flags.budget / 1000,
   warmupSeconds: flags.warmup / 1000,
-  kills: flags.kills,
-  starts: flags.starts,
-  nodes: flags.nodes,
-  rate: flags.rate,
   firstPort: flags.port,
   dataDir: path.resolve(flags.data),
-  load: [fileURLToPath(new URL('load/main.js', import.meta.url))],
+  load: [path.join(import.meta.dirname, 'load/main.js')],
   holders: {
-    ours: [process.execPath, fileURLToPath(new URL('cache/holder.js', import.meta.url))],
+    ours: [process.execPath, path.join(import.meta.dirname, 'cache/holder.js')],
     curator: flags.curator ? buildCuratorHolder(path.join(checkout(), 'dist/curator')) : undefined,
   },
 })

@@ -5,9 +5,8 @@
  */
 import { measureCache } from './cache/measure-cache.js'
 import type { Ensemble } from './ensemble.js'
-import { awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
+import { awaitFirstWrite, awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
 import { measureFailover } from './failover.js'
-import { awaitFirstWrite } from './first-write.js'
 import { measureIdle } from './idle.js'
 import type { MetricName, Samples } from './metric.js'
 import type { BenchOptions, Contender, Phase } from './options.js'

@@ -1,7 +1,6 @@
 /** Measures recovery time, both for a full restart and for a follower that missed writes. */
 import type { Ensemble } from './ensemble.js'
-import { awaitLeader, awaitZxid, pidsOf } from './ensemble.js'
-import { awaitFirstWrite } from './first-write.js'
+import { awaitFirstWrite, awaitLeader, awaitZxid, pidsOf } from './ensemble.js'
 import { jobOf } from './under-load.js'
 import { type Load, startLoad } from './load-process.js'
 import type { Samples } from './metric.js'
@@ -33,7 +32,7 @@ export const measureRecovery = async (ensemble: Ensemble, options: BenchOptions)
   const others = ensemble.servers.filter((server) => server !== absent)
   await absent?.kill()
   const load = await startLoad(options, jobOf({ ...ensemble, servers: others }, options, 'pipeline'))
-  await createNodes(ensemble, load, options).finally(load.close)
+  await createNodes(ensemble, load, options).finally(load[Symbol.asyncDispose])
   const catchUp = absent && (await measureCatchUp(ensemble, options, leader, absent))
   return { ...catchUp, ...(phases.has('restart') ? await measureRestart(ensemble, options) : {}) }
 }

@@ -3,25 +3,16 @@ import { STEADY_READS_PER_WRITE } from './load/steady.js'
 import type { Machine } from './machine.js'
 import { showMachine } from './machine.js'
 import { type Samples, summarize } from './metric.js'
-import type { Phase } from './options.js'
+import type { BenchSize, Phase } from './options.js'
 import { cachedLeavesOf, idleSessionsOf, steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
 import type { BenchReport } from './rounds.js'
 import { renderMarkdown, renderText } from './table.js'
 import { pluralize, showCount } from '../../src/text/quantities.js'
 
 /** The command-line options that are printed with the results. */
-export interface BenchSetting {
+export interface BenchSetting extends Omit<BenchSize, 'kills' | 'sizeBytes' | 'starts' | 'warmupSeconds'> {
   readonly phases: ReadonlySet<Phase>
-  readonly servers: number
-  readonly observers: number
-  readonly sessions: number
-  readonly outstanding: number
   readonly size: number
-  readonly write: 'create' | 'set'
-  readonly seconds: number
-  readonly operations: number
-  readonly nodes: number
-  readonly rate: number
   readonly markdown: boolean
 }
 

@@ -14,27 +14,23 @@ import { cpuUsOf } from './usage.js'
 export const measureSteady = async (ensemble: Ensemble, options: BenchOptions): Promise<Samples> => {
   const { progress, rate, stop, warmupSeconds } = options
   await awaitLeader(ensemble, stop)
-  const load = await startLoad(options, jobOf(ensemble, options, 'steady'))
+  await using load = await startLoad(options, jobOf(ensemble, options, 'steady'))
   const runFor = (seconds: number) => load.run({ operation: 'set', operations: Math.ceil(rate * seconds), seconds })
-  try {
-    await createNodes(ensemble, load, options)
-    progress.step(`${ensemble.contender.name}: steady load`)
-    if (warmupSeconds > 0) await runFor(warmupSeconds)
-    const cpuBeforeUs = cpuUsOf(pidsOf(ensemble))
-    const { acknowledged, steady } = await runFor(steadySecondsOf(options))
-    const cpuUs = cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs
-    if (steady === undefined) throw new Error('the load client reported no latencies')
-    return {
-      steadyWriteP50Ms: sampleAt(steady.writesMs, 0.5),
-      steadyWriteP99Ms: sampleAt(steady.writesMs, 0.99),
-      steadyWriteP999Ms: sampleAt(steady.writesMs, 0.999),
-      steadyReadP50Ms: sampleAt(steady.readsMs, 0.5),
-      steadyReadP99Ms: sampleAt(steady.readsMs, 0.99),
-      steadyDelayP99Ms: sampleAt(steady.delaysMs, 0.99),
-      cpuUsPerSteadyRequest: [cpuUs / acknowledged],
-    }
-  } finally {
-    await load.close()
+  await createNodes(ensemble, load, options)
+  progress.step(`${ensemble.contender.name}: steady load`)
+  if (warmupSeconds > 0) await runFor(warmupSeconds)
+  const cpuBeforeUs = cpuUsOf(pidsOf(ensemble))
+  const { acknowledged, steady } = await runFor(steadySecondsOf(options))
+  const cpuUs = cpuUsOf(pidsOf(ensemble)) - cpuBeforeUs
+  if (steady === undefined) throw new Error('the load client reported no latencies')
+  return {
+    steadyWriteP50Ms: sampleAt(steady.writesMs, 0.5),
+    steadyWriteP99Ms: sampleAt(steady.writesMs, 0.99),
+    steadyWriteP999Ms: sampleAt(steady.writesMs, 0.999),
+    steadyReadP50Ms: sampleAt(steady.readsMs, 0.5),
+    steadyReadP99Ms: sampleAt(steady.readsMs, 0.99),
+    steadyDelayP99Ms: sampleAt(steady.delaysMs, 0.99),
+    cpuUsPerSteadyRequest: [cpuUs / acknowledged],
   }
 }
 

@@ -89,7 +89,7 @@ export const measureUnderLoad = async (
     )
     return await Promise.all(meters.map((finish) => finish()))
   } finally {
-    await Promise.all(participants.map(({ load }) => load.close()))
+    await Promise.all(participants.map(({ load }) => load[Symbol.asyncDispose]()))
   }
 }
 

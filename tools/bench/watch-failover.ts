@@ -19,20 +19,19 @@ export const measureWatchFailover = async (ensemble: Ensemble, options: BenchOpt
   options.progress.step(`${ensemble.contender.name}: SIGKILL of the leader, with many watches`)
   const leader = await awaitLeader(ensemble, options.stop)
   const survivors = ensemble.servers.filter((server) => server !== leader).map(({ pid }) => pid)
-  const load = await startLoad(options, { ...jobOf(ensemble, options, 'pipeline'), sessions: watchersOf(options) })
+  await using load = await startLoad(options, {
+    ...jobOf(ensemble, options, 'pipeline'),
+    sessions: watchersOf(options),
+  })
   const limits = { operations: watchesPerClientOf(options), seconds: STEP_LIMIT_SECONDS }
-  try {
-    await load.run({ operation: 'watch', ...limits })
-    const cpuBeforeUs = cpuUsOf(survivors)
-    const [restored] = await Promise.all([load.run({ operation: 'restore', ...limits }), leader.kill()])
-    const serverCpuUs = cpuUsOf(survivors) - cpuBeforeUs
-    await load.run({ operation: 'fire', ...limits })
-    return {
-      watchFailoverMs: [restored.seconds * 1000],
-      watchFailoverCpuMs: [serverCpuUs / 1000],
-      watchFailoverClientCpuMs: [restored.cpuUs / 1000],
-    }
-  } finally {
-    await load.close()
+  await load.run({ operation: 'watch', ...limits })
+  const cpuBeforeUs = cpuUsOf(survivors)
+  const [restored] = await Promise.all([load.run({ operation: 'restore', ...limits }), leader.kill()])
+  const serverCpuUs = cpuUsOf(survivors) - cpuBeforeUs
+  await load.run({ operation: 'fire', ...limits })
+  return {
+    watchFailoverMs: [restored.seconds * 1000],
+    watchFailoverCpuMs: [serverCpuUs / 1000],
+    watchFailoverClientCpuMs: [restored.cpuUs / 1000],
   }
 }
