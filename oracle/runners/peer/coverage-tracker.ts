@@ -10,7 +10,8 @@ const ONE_IN = 3
 
 export class CoverageTracker {
   readonly counts = new Map<string, number>()
-  private suggested: Move | undefined
+  /** The coverage label of the kill that is suggested now, if any. */
+  private suggested: string | undefined
   private opportunities = 0
 
   constructor(private readonly subject: ServerId) {
@@ -33,21 +34,16 @@ export class CoverageTracker {
     // Each crash point needs only one kill.
     if (type === undefined || (this.counts.get(killedAfter(type)) ?? 0) > 0) return
     this.opportunities += 1
-    if (this.opportunities % ONE_IN !== 0) return
-    this.suggested = { kind: 'kill', server: this.subject }
-    this.suggestedLabel = killedAfter(type)
+    if (this.opportunities % ONE_IN === 0) this.suggested = killedAfter(type)
   }
 
   /** Returns and clears the suggested kill. The caller must execute it immediately to hit the crash point. */
   takeSuggestion(): Move | undefined {
-    const { suggested } = this
+    if (this.suggested === undefined) return undefined
+    this.count(this.suggested)
     this.suggested = undefined
-    if (suggested !== undefined) this.count(this.suggestedLabel)
-    return suggested
+    return { kind: 'kill', server: this.subject }
   }
-
-  /** The coverage label of the suggested kill. */
-  private suggestedLabel = ''
 }
 
 const LED = 'synchronized a learner as leader'

@@ -74,13 +74,22 @@ const install = (peer: ScriptedPeer, zxid: Zxid): void => {
   peer.log = []
 }
 
-/** Forwards `count` writes to the leader, acknowledging each proposal and waiting for its commit (BCAST-3). */
-export const write = async (connection: PeerConnection, peer: ScriptedPeer, count: number): Promise<void> => {
+/** A peer that follows the server under test. */
+export interface Learner {
+  readonly peer: ScriptedPeer
+  readonly connection: PeerConnection
+}
+
+/** Forwards `count` writes to the leader. Every learner acknowledges each proposal and waits for its commit (BCAST-3). */
+export const write = async (learners: readonly Learner[], count: number): Promise<void> => {
   for (let index = 0; index < count; index += 1) {
-    forwardRequest(connection, peer)
-    await receive(connection, peer, 'PROPOSAL')
-    connection.send({ type: 'ACK', zxid: peer.last })
-    await receive(connection, peer, 'COMMIT')
+    // Only the first learner forwards the request.
+    for (const { peer, connection } of learners.slice(0, 1)) forwardRequest(connection, peer)
+    for (const { peer, connection } of learners) {
+      await receive(connection, peer, 'PROPOSAL')
+      connection.send({ type: 'ACK', zxid: peer.last })
+    }
+    for (const { peer, connection } of learners) await receive(connection, peer, 'COMMIT')
   }
 }
 

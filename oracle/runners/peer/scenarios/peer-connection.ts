@@ -1,6 +1,7 @@
 /** A scripted peer's end of a quorum connection to the server under test. */
 import type { Socket } from 'node:net'
 import { isLeft } from 'fp-ts/lib/Either.js'
+import { waitAtMost } from '../../../../src/host/runtime/wait.js'
 import type { Packet } from '../../../../src/server/packet.js'
 import { itemsOf } from '../../../../src/service/snapshot.js'
 import type { PacketContext } from '../../../../src/wire/quorum.js'
@@ -29,6 +30,7 @@ export class PeerConnection {
   private readonly stream = new QuorumStream()
   private received: readonly Packet[] = []
   private isClosed = false
+  /** Ends the wait of `next`, when data arrives or the connection closes. */
   private wake: () => void = () => undefined
 
   /** @param side the scripted peer's end of the connection */
@@ -73,7 +75,7 @@ export class PeerConnection {
       const leftMs = endMs - performance.now()
       if (this.isClosed || leftMs <= 0)
         throw new ScenarioAborted(this.isClosed ? 'the server closed the connection' : 'the server did not respond')
-      await this.waitForActivity(leftMs)
+      await waitAtMost(leftMs, (done) => (this.wake = done))
     }
   }
 
@@ -91,16 +93,5 @@ export class PeerConnection {
     this.isClosed = true
     this.socket.destroy()
     this.wake()
-  }
-
-  /** Resolves when data arrives, the connection closes or the timeout expires. */
-  private waitForActivity(timeoutMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, timeoutMs)
-      this.wake = () => {
-        clearTimeout(timer)
-        resolve()
-      }
-    })
   }
 }

@@ -27,14 +27,9 @@ interface PeerLeads {
   readonly subject: PeerConnection | undefined
 }
 
-interface Learner {
-  readonly peer: ScriptedPeer
-  readonly connection: PeerConnection
-}
-
 type Leadership =
   | PeerLeads
-  | { readonly kind: 'subject'; readonly learners: readonly Learner[] }
+  | { readonly kind: 'subject'; readonly learners: readonly AsFollower.Learner[] }
   /** `tail` holds the proposals that only the subject may have logged. */
   | { readonly kind: 'none'; readonly tail: readonly Entry<Transaction>[] }
 
@@ -110,7 +105,7 @@ export class Recovery {
   /** Commits `count` transactions under the current leader. If the subject is disconnected, the peers commit alone. */
   private async write(count: number): Promise<void> {
     const { leadership } = this
-    if (leadership.kind === 'subject') return writeThrough(leadership.learners, count)
+    if (leadership.kind === 'subject') return AsFollower.write(leadership.learners, count)
     if (leadership.kind === 'none' || leadership.subject === undefined) {
       const { leader, followers } = this.gatherPeers()
       commitBetweenPeers(leader, followers, count)
@@ -187,7 +182,7 @@ export class Recovery {
   }
 
   /** Makes a peer follow the subject. Peers discard snapshots, so the peer rebuilds its log from `history`. */
-  private async follow(peer: ScriptedPeer, history: readonly Entry<Transaction>[]): Promise<Learner> {
+  private async follow(peer: ScriptedPeer, history: readonly Entry<Transaction>[]): Promise<AsFollower.Learner> {
     const connection = await AsFollower.follow(this.harness, peer)
     // If the peer received a snapshot, `base` is its zxid. Replace the snapshot with the entries that it covers.
     peer.log = [...history.filter(({ zxid }) => !Zxids.isAfter(zxid, peer.base)), ...peer.log]
@@ -236,17 +231,4 @@ const isAhead = (one: ScriptedPeer, other: ScriptedPeer): boolean =>
 
 const ignoreAbort = (error: unknown): void => {
   if (!(error instanceof ScenarioAborted)) throw error
-}
-
-/** Forwards `count` writes to the subject. Every learner acknowledges each proposal and waits for its commit. */
-const writeThrough = async (learners: readonly Learner[], count: number): Promise<void> => {
-  for (let index = 0; index < count; index += 1) {
-    // Only the first learner forwards the request.
-    for (const { peer, connection } of learners.slice(0, 1)) AsFollower.forwardRequest(connection, peer)
-    for (const { peer, connection } of learners) {
-      await AsFollower.receive(connection, peer, 'PROPOSAL')
-      connection.send({ type: 'ACK', zxid: peer.last })
-    }
-    for (const { peer, connection } of learners) await AsFollower.receive(connection, peer, 'COMMIT')
-  }
 }

@@ -46,14 +46,14 @@ export const SCENARIOS = {
       harness.disconnectAll()
       // `second` joins with an empty log.
       const initial = await AsFollower.follow(harness, second)
-      await AsFollower.write(initial, second, 8)
+      await AsFollower.write([{ connection: initial, peer: second }], 8)
       // `first` joins with its uncommitted tail, which the subject must remove.
       const other = await AsFollower.follow(harness, first)
       // `second` misses three writes, rejoins and must catch up.
       initial.close()
-      await AsFollower.write(other, first, 3)
+      await AsFollower.write([{ connection: other, peer: first }], 3)
       await AsFollower.follow(harness, second)
-      await AsFollower.write(other, first, 2)
+      await AsFollower.write([{ connection: other, peer: first }], 2)
     },
   },
   /** DISC-5: the server is elected, but a follower has a transaction that the server lacks. */
