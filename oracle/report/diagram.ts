@@ -1,6 +1,6 @@
 /** Converts the evidence of a violation to a sequence diagram. */
 import type { SequenceItem } from '../../simulation/reports/sequence.js'
-import { renderMermaid } from '../../simulation/reports/sequence.js'
+import { renderMermaid, serversOf } from '../../simulation/reports/sequence.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Evidence, Violation } from '../verdict.js'
 
@@ -30,11 +30,6 @@ export const renderDiagram = ({ servers, items }: EvidenceDiagram): string =>
 
 /** The note below the last item. */
 export const IMPOSSIBLE = 'the last event is the violation'
-
-const serversOf = (item: SequenceItem): readonly ServerId[] => {
-  if (item.kind === 'message') return [item.from, item.to]
-  return item.server === undefined ? [] : [item.server]
-}
 
 /**
  * Returns an arrow for evidence between two servers, or a note for one server. The label omits the servers, because the

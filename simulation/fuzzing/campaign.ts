@@ -1,5 +1,6 @@
 /** A fuzzing campaign runs random schedules. These are its shards, and its measures of progress and coverage. */
-import type { Verdicts } from '../world/recording.js'
+import { clauseIds } from '../../src/core/clause.js'
+import { unseen, type Verdicts } from '../world/recording.js'
 
 /** One of the parallel parts of a campaign. Shard i of m runs cases i, i + m, i + 2m, and so on, counting from 1. */
 export interface Shard {
@@ -39,3 +40,15 @@ export interface CheckedRuns {
   /** Runs whose check ended without a verdict, because the specification cannot explain a loss of data. */
   readonly unexplained: number
 }
+
+/** Returns the probes that no run reached. */
+export const unreachedProbes = ({ probes }: CampaignCoverage): readonly string[] =>
+  [...probes].flatMap(([name, count]) => (count === 0 ? [name] : []))
+
+/** Returns the clauses that no step cited. */
+export const uncitedClauses = ({ clauses }: CampaignCoverage): readonly string[] =>
+  clauseIds.filter((id) => !clauses.has(id))
+
+/** Returns the premise outcomes that never occurred, such as `ELEC-3.better: true`. */
+export const unseenPremiseOutcomes = ({ premises }: CampaignCoverage): readonly string[] =>
+  unseen([...premises.keys()], premises)

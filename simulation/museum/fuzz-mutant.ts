@@ -7,8 +7,6 @@ import type { Variation } from './bug.js'
 import { runChecked } from './counterexample.js'
 import { worldOf } from './variation-world.js'
 
-export { withoutBug } from './variation-world.js'
-
 export interface FuzzMutantOptions {
   readonly seed: number
   /** The maximum number of schedules to run. */

@@ -6,6 +6,12 @@ export type SequenceItem =
   /** A note without `server` spans all servers. */
   | { readonly kind: 'note'; readonly server?: ServerId; readonly text: string }
 
+/** Returns the servers that take part in an item. A note about a command or a client has none. */
+export const serversOf = (item: SequenceItem): readonly ServerId[] => {
+  if (item.kind === 'message') return [item.from, item.to]
+  return item.server === undefined ? [] : [item.server]
+}
+
 /** Returns the Mermaid source of the diagram, without a code fence. */
 export const renderMermaid = (servers: readonly ServerId[], items: readonly SequenceItem[]): string =>
   ['sequenceDiagram', ...servers.map((server) => `  participant S${server}`), ...items.map(draw(servers))].join('\n')

@@ -35,7 +35,7 @@ export class Supervisor {
       const number = this.services.length
       const create = (): Process => new Process(number, this.scheduler, (process) => this.noteStep(process))
       const launch = (process: Process): void => {
-        const result = new Promise<A>((settle) => settle(process.run(main)))
+        const result = Promise.try(() => process.run(main))
         const exit = (): void => {
           service.hasFinished = true
           // The process may not end in this turn, in which Node has yet to report its unhandled rejections.

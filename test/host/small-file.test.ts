@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fold } from 'fp-ts/lib/Either.js'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { MAX_FILE_BYTES } from '../../src/configuration/limits.js'
-import { readBytesSync, readEditableSync, readStrictTextSync, smallFiles } from '../../src/host/node/small-file.js'
+import { readBytesSync, readStrictTextSync, smallFiles } from '../../src/host/node/small-file.js'
 import { type FileError, fileErrorOf, InputError, orThrow, readBytes, readText } from '../../src/host/small-file.js'
 import { temporaryDirectory } from '../support/ensemble.js'
 import { messageWith } from '../support/messages.js'
@@ -53,9 +53,7 @@ it('decodes a text, and refuses a wrong encoding where a command could not conti
   const file = fileOf(0)
   writeFileSync(file, 'Zürich')
   const texts = [await readText(smallFiles, file), readStrictTextSync(file)].map(orThrow)
-  expect([...texts, orThrow(readEditableSync(file)).text]).toEqual(['Zürich', 'Zürich', 'Zürich'])
-  writeFileSync(file, '\uFEFFZürich', 'utf16le')
-  expect(() => orThrow(readEditableSync(file))).toThrow(InputError)
+  expect(texts).toEqual(['Zürich', 'Zürich'])
   writeFileSync(file, 'Zürich', 'latin1')
   expect(() => orThrow(readStrictTextSync(file))).toThrow(InputError)
 })

@@ -27,5 +27,4 @@ export const durationOption = (name: string, description: string, preset?: strin
 }
 
 /** Returns `--budget`, the time that a search or a run may take. */
-export const budgetOption = (preset?: string): Option =>
-  durationOption('--budget', 'time limit, such as 90s, 10m or 2h', preset)
+export const budgetOption = (): Option => durationOption('--budget', 'time limit, such as 90s, 10m or 2h')

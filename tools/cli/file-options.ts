@@ -61,9 +61,11 @@ export const writeHtml = (file: string, html: string): string | undefined =>
     process.stderr.write(`Wrote ${path.resolve(file)}. Open it in a browser.\n`)
   })
 
-/** Appends text to a file. Returns an error message on failure. */
-export const appendOutput = (name: string, file: string, text: string): string | undefined =>
-  tryWrite(name, file, () => appendFileSync(file, text))
+/** Extends the job summary, if the command runs in GitHub Actions. Returns an error message on failure. */
+export const appendStepSummary = (render: () => string): string | undefined => {
+  const { GITHUB_STEP_SUMMARY: file = '' } = process.env
+  return file === '' ? undefined : tryWrite('GITHUB_STEP_SUMMARY', file, () => appendFileSync(file, render()))
+}
 
 const tryWrite = (name: string, file: string, write: () => void): string | undefined => {
   try {

@@ -1,7 +1,7 @@
 /** Summarizes a run as a numbered narrative of at most twenty lines. */
-import type { ServerId } from '../../../src/core/configuration.js'
 import type { JournalItem, Weight } from './journal.js'
 import { pluralize } from '../../../src/text/quantities.js'
+import { serversOf } from '../../reports/sequence.js'
 
 const MAX_LINES = 20
 /** The number of initial lines to keep when the middle of a long narrative is omitted. */
@@ -30,12 +30,6 @@ export const renderNarrative = (journal: Items): string => {
 const isViolation = (item: JournalItem): boolean => item.kind === 'note' && item.isViolation === true
 
 const hasWeight = (item: JournalItem, weight: Weight): boolean => item.kind === 'note' && item.weight === weight
-
-/** Returns the servers that take part in an item. Commands and the lines of clients have none. */
-const serversOf = (item: JournalItem): readonly ServerId[] => {
-  if (item.kind === 'message') return [item.from, item.to]
-  return item.server === undefined ? [] : [item.server]
-}
 
 const isFault = (item: JournalItem): boolean =>
   hasWeight(item, 'essential') && serversOf(item).length === 0 && !isViolation(item)

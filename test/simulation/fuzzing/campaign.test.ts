@@ -6,7 +6,7 @@ import { seedOfCase } from '../../../simulation/world/random.js'
 import { makeExecutor } from '../../../simulation/fuzzing/execute.js'
 import { shrinkRun } from '../../../simulation/schedules/simplify.js'
 import { faultNames } from '../../../simulation/world/faults.js'
-import { unreachedProbes, unseenPremiseOutcomes } from '../../../simulation/fuzzing/coverage-gaps.js'
+import { unreachedProbes, unseenPremiseOutcomes } from '../../../simulation/fuzzing/campaign.js'
 import { faults } from '../../../simulation/bugs/catalogue.js'
 import { sized } from '../../support/campaign.js'
 

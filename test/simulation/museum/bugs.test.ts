@@ -5,11 +5,23 @@ import { makeCaseRunner } from '../../../simulation/fuzzing/case-runner.js'
 import { DEFAULT_DRAW } from '../../../simulation/fuzzing/cases.js'
 import { subjectOf } from '../../../simulation/fuzzing/subject.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
-import { catalogue, needsRefinement } from '../../../simulation/museum/catalogue.js'
+import { catalogue } from '../../../simulation/museum/catalogue.js'
 import { checkSteps, REFINEMENT } from '../../../simulation/museum/counterexample.js'
-import { fuzzMutant, withoutBug } from '../../../simulation/museum/fuzz-mutant.js'
+import { fuzzMutant } from '../../../simulation/museum/fuzz-mutant.js'
+import { withoutBug } from '../../../simulation/museum/variation-world.js'
 import { sized } from '../../support/campaign.js'
 import { value } from '../../support/decoded.js'
+
+/**
+ * The bugs that need the refinement checker, which detects a forbidden step immediately. The simulator alone detects
+ * these bugs late, rarely or never, because it checks only disks, deliveries and client histories.
+ */
+const needsRefinement = [
+  'ZK-790',
+  'discovery-without-quorum',
+  'older-epoch-accepted',
+  'epoch-promised-twice',
+] as const satisfies readonly CatalogueId[]
 
 const ids = Object.keys(catalogue) as CatalogueId[] // Object.keys loses the key type.
 

@@ -12,7 +12,7 @@ import { connect, permission } from '../../../src/client/node/index.js'
 import { accessFrom } from '../../../src/operator/survey/access.js'
 import { survey } from '../../../src/operator/survey/survey.js'
 import { verdictOf } from '../../../src/operator/survey/verdict.js'
-import { networkOf } from '../../../tools/cli/client/network.js'
+import { networkOf } from '../../../tools/cli/client/credentials.js'
 
 const listen = async () => {
   const ensemble = createEnsemble()

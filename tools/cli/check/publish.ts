@@ -15,7 +15,7 @@ import { renderText } from '../../../oracle/report/text.js'
 import type { Verdict } from '../../../oracle/verdict.js'
 import { inconclusive } from '../../../oracle/verdict.js'
 import { EXIT } from '../exit-code.js'
-import { appendOutput, checkWritable, commandLine, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
+import { appendStepSummary, checkWritable, commandLine, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
 import { printReport, printText, reportUsageError } from '../output.js'
 import { readClauseDescriptions } from '../clauses/clause-descriptions.js'
 
@@ -80,13 +80,12 @@ export const publish = async (
     // The text quotes untrusted input, which GitHub must not interpret as workflow commands.
     await printReport(isOnGithub ? withoutCommands(text, randomUUID()) : text)
   }
-  const { GITHUB_STEP_SUMMARY: summary = '' } = process.env
   const problems = [
     junit === undefined
       ? undefined
       : await writeOut('--junit', junit, renderJunit(results, clauseTexts, run?.notChecked)),
     html === undefined ? undefined : writeHtml(html, renderPage(results, clauseTexts, commandLine())),
-    summary === '' ? undefined : appendOutput('GITHUB_STEP_SUMMARY', summary, renderStepSummary(results, clauseTexts)),
+    appendStepSummary(() => renderStepSummary(results, clauseTexts)),
   ].flatMap((problem) => problem ?? [])
   for (const problem of problems) reportUsageError(problem)
   const exitCode = exitCodeOf(results.map(({ verdict }) => verdict))

@@ -1,5 +1,5 @@
 /** Command-line options for authentication and TLS. */
-import { X509Certificate } from 'node:crypto'
+import { randomBytes, X509Certificate } from 'node:crypto'
 import type { Command } from 'commander'
 import { InvalidArgumentError, Option } from 'commander'
 import { type Either, getOrElseW, isLeft, left, right } from 'fp-ts/lib/Either.js'
@@ -15,6 +15,8 @@ import { type ConfigurationError, errorLines, showError } from '../../../src/tex
 import { isRoot } from '../../../src/transport/node/tls/trust.js'
 import { type ClientFile, readClientFile } from './client-file.js'
 import type { JavaOptions } from './java-options.js'
+import type { SurveyHost } from '../../../src/operator/survey/access.js'
+import { clientNetwork } from '../../../src/transport/node/network.js'
 
 export interface TlsFlags {
   readonly tlsCa?: string | Buffer
@@ -184,6 +186,9 @@ export const dialOf = (flags: TlsFlags): Transport['dial'] | undefined => {
   const tls = tlsOf(flags)
   return tls && dialByTls(tls)
 }
+
+/** Returns the network of this machine, which dials with TLS if the flags say so. */
+export const networkOf = (flags: TlsFlags): SurveyHost => ({ ...clientNetwork(dialOf(flags)), randomBytes })
 
 /** Parses `scheme:auth` and appends it to the credentials from earlier `--auth` options. */
 const collectCredential = (text: string, before: readonly TextCredential[] | undefined): readonly TextCredential[] => {

@@ -4,7 +4,7 @@ import type { Failure } from './failure.js'
 import { violatedIdOf, renderFailure, replayCommandOf } from './failure.js'
 import type { FuzzSummary } from './stage.js'
 import { headline } from './summary.js'
-import { unreachedProbes } from '../../../simulation/fuzzing/coverage-gaps.js'
+import { unreachedProbes } from '../../../simulation/fuzzing/campaign.js'
 
 /** Returns the job summary as Markdown. GitHub renders its Mermaid diagram. */
 export const stepSummary = (summary: FuzzSummary, failure: Failure | undefined): string => {

@@ -6,7 +6,7 @@ import { notesOf, replayCommandOf, settingsOf, violatedIdOf } from './failure.js
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
-import { appendOutput, checkWritable, commandLine, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
+import { appendStepSummary, checkWritable, commandLine, STANDARD_OUTPUT, writeHtml, writeOut } from '../file-options.js'
 import { printReport, printText } from '../output.js'
 import type { FuzzSummary } from './stage.js'
 import { renderSummary, summaryToJson } from './summary.js'
@@ -31,16 +31,13 @@ export const publish = async (
   const { junit, json, html, coverage } = flags
   const isStdoutTaken = junit === STANDARD_OUTPUT || json === true
   const textStream = isStdoutTaken ? process.stderr : process.stdout
-  const { GITHUB_STEP_SUMMARY } = process.env
   if (failure !== undefined) await printReport(`${reportForTerminal(failure)}\n\n`, textStream)
   await printReport(`${renderSummary(summary, coverage === true)}\n`, textStream)
   // Print the replay command last, where it is easy to find in a CI log.
   if (failure !== undefined) await printText(`to reproduce: ${replayCommandOf(failure)}\n`, textStream)
   if (json === true) await printText(`${summaryToJson(summary, failure)}\n`)
   const problems = [
-    GITHUB_STEP_SUMMARY === undefined || GITHUB_STEP_SUMMARY === ''
-      ? undefined
-      : appendOutput('GITHUB_STEP_SUMMARY', GITHUB_STEP_SUMMARY, stepSummary(summary, failure)),
+    appendStepSummary(() => stepSummary(summary, failure)),
     junit === undefined ? undefined : await writeOut('--junit', junit, renderJunit(summary, failure)),
     html === undefined ? undefined : writePage(html, failure, summary.seed),
   ]

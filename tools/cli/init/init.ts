@@ -23,7 +23,7 @@ import { liveEnsembleOf } from '../../../src/operator/members/live-ensemble.js'
 import { askForReports } from '../../../src/operator/survey/access.js'
 import { isLoopbackHost } from '../../../src/addresses/host-port.js'
 import { DEFAULT_CLIENT_PORT, planLocalServer } from '../../local/layout.js'
-import { networkOf } from '../client/network.js'
+import { networkOf } from '../client/credentials.js'
 import { zabCommand } from '../invocation.js'
 import { folderHost } from './host.js'
 import {

@@ -1,6 +1,6 @@
 /** The panel that lists violations. */
 import type { Bug } from '../../../simulation/museum/bug.js'
-import type { Finding } from '../run/finding.js'
+import type { Finding } from '../run/frame.js'
 import { capitalize } from '../run/vocabulary.js'
 import { ClauseText } from './clause.js'
 

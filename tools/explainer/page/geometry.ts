@@ -1,4 +1,6 @@
 /** The layout of the network diagram. Servers are arranged in a ring, and messages are drawn on the links. */
+import { between, type Point } from '../stage/shape.js'
+
 export const WIDTH = 440
 export const HEIGHT = 320
 export const SERVER_RADIUS = 34
@@ -6,11 +8,6 @@ export const SERVER_RADIUS = 34
 const RADIUS = { x: 165, y: 116 }
 /** The offset of a message from its link, which keeps the two directions apart. */
 const LANE_OFFSET = 11
-
-export interface Point {
-  readonly x: number
-  readonly y: number
-}
 
 /** Returns the position of a server in the ring. As on the stage, the last server is at the top. */
 export const pointOf = (index: number, count: number): Point => {
@@ -21,17 +18,9 @@ export const pointOf = (index: number, count: number): Point => {
 }
 
 /** Returns the position of a message on a link. The first message in the queue is closest to the receiver. */
-export const messagePoint = (from: Point, to: Point, queueIndex: number): Point => {
-  const [dx, dy] = [to.x - from.x, to.y - from.y]
-  const length = Math.hypot(dx, dy) || 1
+export const messagePoint = (from: Point, to: Point, queueIndex: number): Point =>
   // The first message is 68% of the way to the receiver. Later ones queue behind it, back to 30%.
-  const fraction = Math.max(0.3, 0.68 - 0.1 * queueIndex)
-  return {
-    // The last term moves the message sideways, perpendicular to the link.
-    x: from.x + dx * fraction - (dy / length) * LANE_OFFSET,
-    y: from.y + dy * fraction + (dx / length) * LANE_OFFSET,
-  }
-}
+  between(from, to, Math.max(0.3, 0.68 - 0.1 * queueIndex), LANE_OFFSET)
 
 const TARGET_RADIUS = SERVER_RADIUS + 14
 const MAX_LINK_DISTANCE = 48

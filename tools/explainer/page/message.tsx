@@ -4,7 +4,7 @@ import type { Command } from '../../../simulation/world/command.js'
 import { messageActionsOf } from '../run/message-actions.js'
 import type { MessageView } from '../run/view.js'
 import { lookOf } from '../stage/draw-messages.js'
-import type { Point } from './geometry.js'
+import type { Point } from '../stage/shape.js'
 import { messagePoint, dropActionAt } from './geometry.js'
 
 interface Properties {

@@ -1,5 +1,5 @@
 /** Turns the first violation of a run into a caption. The details have the checker's whole message. */
-import type { Finding } from '../run/finding.js'
+import type { Finding } from '../run/frame.js'
 import type { View } from '../run/view.js'
 import { verdictOf } from '../run/view.js'
 import { showServers } from '../run/vocabulary.js'
