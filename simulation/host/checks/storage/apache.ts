@@ -15,14 +15,16 @@ import { checkMishap } from './starts.js'
 import type { Bench } from './storage-process.js'
 
 const WRITES = 6
-const FLAWS = ['no flaw', 'no flaw', 'an empty snapshot', 'a short log', 'a marked snapshot', 'a low epoch'] as const
+export const FLAWS = ['no flaw', 'an empty snapshot', 'a short log', 'a marked snapshot', 'a low epoch'] as const
 
 /** Call it for a voter. */
-export const checkContinuation = async (bench: Bench, scene: Scene): Promise<void> => {
+export const checkContinuation = async (bench: Bench, scene: Scene, flaw: (typeof FLAWS)[number]): Promise<void> => {
   const { disk, random } = scene
   // No other history may learn of these commits.
   const logs = new Logs()
-  const [epoch, flaw, isImported] = [scene.newEpoch(), pick(random, FLAWS), random.below(2) === 0]
+  const epoch = scene.newEpoch()
+  // A superblock with an ensemble id would rule out the history, whatever its flaw.
+  const isImported = scene.settings.listed.ensembleId !== undefined || random.below(4) === 0
   let log = logs.extendAll(logs.empty, entriesAfter(scene.durable.log, Zxids.ZERO)) ?? logs.empty
   const batch = makeRecordBatch()
   const states = Array.from({ length: WRITES }, (_, index): Log => {
@@ -32,7 +34,6 @@ export const checkContinuation = async (bench: Bench, scene: Scene): Promise<voi
   })
   logs.deliver(log)
   const settings = { ...scene.settings, listed: { ...scene.settings.listed, ensembleId: undefined } }
-  if (scene.settings.listed.ensembleId !== undefined && !isImported) return
   if (flaw === 'a marked snapshot' && !isImported && superblockOf(disk)?.snapshotLimit === undefined) return
   disk.put(`${settings.dataLogDir}/${VERSION_DIRECTORY}/${fileName('log', Zxids.zxid(epoch, 1))}`, batch.withHeader())
   if (isImported) await disk.remove(dataFile(SUPERBLOCK))

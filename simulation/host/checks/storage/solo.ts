@@ -22,7 +22,7 @@ import { keepSectors, keepSome, loseUnsynced, makeDisk, type SimulatedDisk, type
 import { EventLoop } from '../../system/event-loop.js'
 import { entriesAfter, isPrefix, type Log, Logs, upTo } from '../contract/logs.js'
 import { diskOf, type Harm, latest, newDisk, type PromisedDisk } from '../contract/promised-disk.js'
-import { checkContinuation } from './apache.js'
+import { checkContinuation, FLAWS } from './apache.js'
 import { dataFile, filesOn, findDestroyed, historyOn, neededOn } from './directory.js'
 import { checkEpochFiles, checkIdleFiles, checkPurged, checkRange } from './idle-checks.js'
 import { findWrongBackup } from './live-backup.js'
@@ -169,8 +169,9 @@ class Solo {
       life.process.splitsWrites = false
       await this.settle(life)
       if (problem !== undefined) bench.fail('RECOVERABLE', `has a backup that ${problem}`)
-      if (!settings.decidesAlone) await checkContinuation(bench, this.sceneOf(life))
     }
+    if (settings.decidesAlone || this.isOver(life) || life.hasErred) return
+    for (const flaw of FLAWS) await checkContinuation(bench, this.sceneOf(life), flaw)
   }
 
   private async keepWriting(life: Running): Promise<void> {

@@ -12,6 +12,7 @@ const ADDRESS = '10.0.0.1:80'
 const ELECTION = '/election'
 /** `runInSessions` opens its sessions at least a second apart. */
 const INTERVAL_MS = 1000
+const SESSION_TIMEOUT_MS = 5000
 
 interface Session {
   readonly machine: ClientMachine
@@ -129,4 +130,25 @@ export class Services implements Exercise {
   private report(what: string): void {
     this.stage.log.report('CLIENT-SESSION', what)
   }
+}
+
+/** A registration keeps its node through an outage, after which only a new call of `open` finds the server. */
+export const tryMove = async (stage: Stage): Promise<void> => {
+  const { ensemble, history, log, loop } = stage
+  const machines: ClientMachine[] = []
+  const open = (signal: AbortSignal) => {
+    const machine = new ClientMachine(stage)
+    machines.push(machine)
+    return machine.connect({ signal, sessionTimeoutMs: SESSION_TIMEOUT_MS })
+  }
+  await using _registration = await register(open, '/moved', '')
+  const start = history.now
+  log.note('essential', 'the server of a registration stops, and returns at another address')
+  for (const { tap } of machines) tap.isolate(Infinity)
+  for (const server of ensemble.servers) server.stop('kill')
+  await loop.sleep(stage.random.between(1.5 * SESSION_TIMEOUT_MS, 2 * SESSION_TIMEOUT_MS))
+  await stage.startServers()
+  await loop.sleep(2 * SESSION_TIMEOUT_MS)
+  if (history.changes(history.content('/moved'), start).length > 0)
+    log.report('CLIENT-SESSION', 'a registration loses its node after an outage of the server')
 }

@@ -17,6 +17,7 @@ import { Tap } from './tap.js'
 import { TreeHistory } from './tree-history.js'
 
 export const USER = 'application'
+const START_MS = 5000
 
 export class Stage {
   readonly loop: EventLoop
@@ -49,6 +50,14 @@ export class Stage {
 
   get isFaulty(): boolean {
     return this.ensemble.schedule.losesResponses === true
+  }
+
+  /** Starts the servers of a trial, and waits until they serve. */
+  async startServers(): Promise<void> {
+    const { servers } = this.ensemble
+    for (const server of servers) server.start()
+    if (!(await this.loop.waitFor(() => servers.every(({ isServing }) => isServing), START_MS)))
+      this.log.report('NO-RECOVERY', 'the server of a trial does not serve')
   }
 
   /** Waits until every member has applied the transactions so far. */
