@@ -27,12 +27,9 @@ export interface CheckedWorld extends World {
   readonly commits: () => readonly Commit[]
   /** Returns what the clients have observed, with the commits and the servers' settings. Defaults to the world's clients. */
   readonly history: (clients?: Clients) => History
-  /**
-   * Returns whether a fault still has effects or a member has yet to rejoin. Always false if progress budgets are
-   * disabled.
-   */
+  /** Returns whether a fault still has effects or a member has yet to rejoin. Needs the check `budgets`. */
   readonly isRecovering: () => boolean
-  /** Describes the collections that would be too large if the servers were idle. Needs progress budgets. */
+  /** Describes the collections that would be too large if the servers were idle. Needs the check `budgets`. */
   readonly excesses: () => readonly string[]
   /** Checks log replay over fuzzy snapshots of the committed sequence so far. `replay` defaults to `apply`. */
   readonly checkReplay: (replay?: typeof apply) => void

@@ -5,10 +5,7 @@ import type { Transaction, TransactionRecord } from '../../src/service/transacti
 import type { Commit } from '../../model/consistency/history/history.js'
 import { requestKey } from '../../model/consistency/history/history.js'
 
-/**
- * Returns the commits, omitting the excluded requests. Reconfigurations are excluded because client histories do not
- * contain them.
- */
+/** Returns the commits without the excluded requests, such as reconfigurations, which client histories lack. */
 export const commitsOf = (entries: readonly Entry<Transaction>[], excluded: readonly string[]): readonly Commit[] => {
   const excludedKeys = new Set(excluded)
   const commits = entries.flatMap(commitOf)

@@ -48,9 +48,9 @@ const compareVotes = (first: Vote, second: Vote): number =>
   first.peerEpoch - second.peerEpoch || Zxids.compare(first.zxid, second.zxid) || first.leader - second.leader
 
 /**
- * Checks a server that votes, leads or sends a promise which counts. An incomplete voter may do so only in a first
- * start (ELEC-10.3). `blank` holds the voters that have reported neither a transaction nor damage in this round. A
- * declared server needs a quorum of them, and any other server needs all voters.
+ * Checks that an incomplete voter votes, leads or sends a promise that counts only in a first start (ELEC-10.3).
+ * `blank` holds the voters that have sent a blank vote in this round. If the operator has declared the ensemble new, a
+ * quorum of them suffices. Otherwise all voters must be blank.
  */
 const checkSupport = <T>(peer: Peer<T>, blank: readonly ServerId[], isDeclared: boolean, report: Report): void => {
   const { self, incomplete } = peer

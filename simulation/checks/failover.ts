@@ -123,16 +123,12 @@ const expectServing = (
     world.report('LIVE-1', `server ${late} does not serve in epoch ${nextEpoch} within ${ms} ms after ${cause}`)
 }
 
-/** Submits one write and advances the time by `ms`. */
 const writeAndWait = (world: CheckedWorld, ms: number): void => {
   world.run({ kind: 'request', client: 0, action: { op: 'createSequential', path: '/settled', value: 0 } })
   world.run({ kind: 'advance', ms })
 }
 
-/**
- * The followers form a quorum without the leader, so a write must commit in time even while the leader's fsync is
- * pending (BCAST-4).
- */
+/** Writes while the leader's disk is slow. The followers are a quorum, so the commit must not wait (BCAST-4). */
 const writeWithSlowDisk = (world: CheckedWorld, server: ServerId): void => {
   // A healthy fsync takes at least 1 ms, so this factor makes it last at least two round trips.
   world.run({ kind: 'slowDisk', server, factor: 2 * roundTripMs })
@@ -145,10 +141,7 @@ const isServing = (world: CheckedWorld, id: ServerId, epoch: Epoch): boolean => 
   return service !== undefined && service.kind !== 'NotServing' && service.epoch === epoch
 }
 
-/**
- * Returns a minimal quorum of the leader's configuration, by dropping each of `ids` that the quorum does not need.
- * Returns undefined if `ids` is not a quorum.
- */
+/** Returns a minimal quorum among `ids` in the leader's configuration, or undefined if they contain none. */
 const minimalQuorum = (
   options: WorldOptions,
   leader: Server,

@@ -63,7 +63,7 @@ interface Moment {
 
 /** The snapshots of one run hold about this many znodes together, which bounds the time of the check. */
 const ZNODES_PER_RUN = 300
-/** The limit on the expected number of changes during a snapshot. More changes would often overwrite a difference. */
+/** The most changes that a snapshot overlaps, on average. More would often overwrite a difference. */
 const MAX_PACE = 12
 
 /** Takes fuzzy snapshots at random points of the committed sequence, and replays the transactions that they overlap. */

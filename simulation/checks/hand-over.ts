@@ -7,7 +7,7 @@ import { isSameValue } from '../world/equality.js'
 import type { Checker } from '../world/options.js'
 import { votersIn } from './members.js'
 
-/** A resigned leader may only repeat the vote of all other voters, and only if that vote has its last commit. */
+/** Checks that a resigned leader only repeats the vote of all other voters, which must have its last commit. */
 export const checkFinalVote: Checker = (_options, report) => {
   /** The latest notifications that each leader has received since it resigned, by sender. */
   const heard = new Map<ServerId, Map<ServerId, Notification>>()

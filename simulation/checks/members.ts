@@ -6,7 +6,6 @@ import type { Server } from '../../src/server/state.js'
 /** Several checks need the voters at every step. */
 const knownVoters = new WeakMap<Configuration['members'], readonly ServerId[]>()
 
-/** Returns the ids of the voters. */
 export const votersIn = ({ members }: Configuration): readonly ServerId[] =>
   knownVoters.getOrInsertComputed(members, () =>
     members.filter(({ role }) => role === 'participant').map(({ id }) => id),
@@ -24,7 +23,7 @@ export const isSynced = ({ peer }: Server, id: ServerId): boolean =>
   isLeading(peer) && learnerOf(peer.role, id)?.stage.kind === 'Synced'
 
 /** Returns whether the server leads, and has synchronized the learner as a voter. */
-export const isVoting = (server: Server, id: ServerId): boolean =>
+export const isSyncedVoter = (server: Server, id: ServerId): boolean =>
   isSynced(server, id) && isLeading(server.peer) && learnerOf(server.peer.role, id)?.isCounted === true
 
 /** Returns the ids of a leader's synchronized learners. */

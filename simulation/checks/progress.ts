@@ -22,10 +22,7 @@ export const livenessMsOf = (world: CheckedWorld): number => {
 
 const STEP_MS = 2_000
 
-/**
- * Ends all faults and restarts all stopped servers. A write must then commit in time, or a LIVENESS
- * violation is reported.
- */
+/** Ends all faults, restarts all stopped servers, and checks that a write then commits in time. */
 export const settle = (world: CheckedWorld): void => {
   const limitMs = livenessMsOf(world)
   world.run({ kind: 'heal' })
@@ -129,7 +126,7 @@ const checkLeaderIsStable = (world: CheckedWorld, connected: readonly ServerId[]
   }
 }
 
-/** A delayed request can change the voters after `minorityOf`, so that the connected ones are no longer a quorum. */
+/** Returns whether a delayed request has made a leader propose voters of which the connected ones are no quorum. */
 const hasProposedFaultyQuorum = (
   world: CheckedWorld,
   { leaders }: EpochSample,
@@ -169,7 +166,6 @@ const minorityOf = (world: CheckedWorld, options: WorldOptions): readonly Server
 /** The disk slowdown factor. It is small enough that a leader with a slow disk can still establish its epoch. */
 const SLOW_FACTOR = 30
 
-/** Applies a persistent fault to the server. The fault lasts until it is repaired. */
 const injectFault = (world: CheckedWorld, server: ServerId, fault: PersistentFault): void => {
   switch (fault) {
     case 'crash':

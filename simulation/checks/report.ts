@@ -50,7 +50,6 @@ export const runReportOf = ({ world, violation, commands }: Run): RunReport => (
   items: world.journal(),
 })
 
-/** Formats the verdict, including the violation if there is one. */
 export const showVerdict = ({ violation, steps, durationMs }: RunReport): string =>
   violation === undefined
     ? `held: ${pluralize(steps, 'step')}, ${durationMs} ms of simulated time`

@@ -8,7 +8,6 @@ export interface ObservedStep extends WorldStep {
   readonly report: Report
 }
 
-/** Returns whether `timer` triggered the step. */
 export const hasFired = ({ event }: Pick<WorldStep, 'event'>, timer: ServerTimer): boolean =>
   event.kind === 'TimerFired' && event.timer === timer
 
@@ -24,14 +23,11 @@ export const expectEqual = (
   if (differences !== undefined) step.report(clause, `${subject}: ${differences}`)
 }
 
-/** Reports a value that exceeds its limit. */
 export const expectAtMost = (step: ObservedStep, subject: string, actual: number, limit: number): void => {
   if (actual > limit) step.report('LIMITS', `${subject}: ${actual} exceeds the limit of ${limit}`)
 }
 
-/** Returns the sum of `measure` over all items. */
 export const sumOf = <A>(items: Iterable<A>, measure: (item: A) => number): number =>
   [...items].reduce((sum, item) => sum + measure(item), 0)
 
-/** Returns the length of the text in UTF-8 bytes. */
 export const utf8Bytes = (text: string): number => new TextEncoder().encode(text).length

@@ -1,6 +1,7 @@
 /**
- * Works out, from the steps alone, between which bounds the running terms of a leader must lie (SESS-7.10). Terms that are
- * too short can give a lock two holders, and terms that are too long delay the expiry of sessions without a reason.
+ * Works out, from the steps alone, between which bounds a leader's *running terms* must lie. Those are the longest
+ * terms of any epoch whose leases may not have ended (SESS-7.10). Terms that are too short can give a lock two holders,
+ * and terms that are too long delay the expiry of sessions without a reason.
  */
 import type { Timing } from '../../src/core/config.js'
 import type { Epoch } from '../../src/core/zxid.js'
@@ -14,14 +15,17 @@ export const termsOf = ({ syncLimit, tickTimeMs }: Timing): Terms => ({
   tickMs: tickTimeMs,
 })
 
-/** Returns whether a session timeout is short, so that a lease outlasts a third of it (SESS-7). */
+/** Returns whether a session timeout is *short*, which means less than three leases (SESS-7). */
 export const isShort = ({ leaseMs }: Terms, timeoutMs: number): boolean => timeoutMs < 3 * leaseMs
 
-/** A lost server's lease ends, its last response takes a tick, and its client then waits for two thirds of the timeout. */
+/**
+ * Returns the time in which a client notices a lost server: the server's lease ends, its last response takes a tick,
+ * and the client waits for two thirds of its timeout. It is at least the timeout and a tick.
+ */
 export const noticeMsOf = ({ leaseMs, tickMs }: Terms, timeoutMs: number): number =>
   tickMs + Math.max(timeoutMs, leaseMs + (2 * timeoutMs) / 3)
 
-/** Returns whether `longer` covers `shorter`. */
+/** Returns whether `longer` has at least the lease and the tick of `shorter`. */
 export const isCovered = (shorter: Terms, longer: Terms): boolean =>
   shorter.leaseMs <= longer.leaseMs && shorter.tickMs <= longer.tickMs
 

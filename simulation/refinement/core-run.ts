@@ -39,6 +39,7 @@ export const advance = (
   const explained = explain(state, id, seen, isSame)
   if (isLeft(explained)) return explained
   const step = explained.right
+  // A restarted server must follow or lead again before it takes a step of the protocol.
   if (idle.has(id) && step.next !== state && !WITHOUT_ROLE.includes(seen.kind))
     return left(refusalOf(id, step, 'a crash ends all connections', ['the server has not rejoined since its restart']))
   const miscounted = findMiscounted(state, connections, id, seen)

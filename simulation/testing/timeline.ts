@@ -42,7 +42,7 @@ export class Timeline {
     private readonly isBounded: boolean,
   ) {}
 
-  /** Appends a step and returns it, so that the caller can complete a pending request. */
+  /** Appends a step, and returns it so that a pending request can be completed. `key` is a write's `requestKey`. */
   add(
     kind: 'fault' | 'event' | 'pending' | 'dropped',
     client: number | undefined,

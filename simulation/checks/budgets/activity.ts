@@ -1,8 +1,4 @@
-/**
- * Records when a process sent and received messages. It is independent of the server's own bookkeeping.
- *
- * In a step, `own` is the record of the server that takes the step. A learner is a follower or an observer.
- */
+/** Records when a process sent and received messages. It is independent of the server's own bookkeeping. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { committedZxid } from '../../../src/core/history.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -16,7 +12,6 @@ import { isCorePacket } from '../../world/machines/node.js'
 import type { Budgets } from './budgets.js'
 import { hasLogged } from '../effects.js'
 
-/** A zxid with the time of its proposal or commit. */
 export interface TimedZxid {
   readonly zxid: Zxid
   readonly atMs: number
@@ -41,7 +36,7 @@ export interface LearnerConnection {
   lateChecks: number
 }
 
-/** The attempts to lead or follow since a server last served (LIVE-2). */
+/** The attempts to lead or follow since a server last served. The shell polls each attempt for progress (LIVE-2). */
 export interface Attempts {
   /** The attempts that initLimit has ended after a poll. */
   timeouts: number
@@ -89,15 +84,12 @@ export interface Activity {
   proposals: TimedZxid[]
   commits: TimedZxid[]
   readonly learners: Map<ServerId, LearnerConnection>
-  /**
-   * For each open client connection, the number of pending requests and the time at which the connection last made
-   * progress.
-   */
+  /** For each open client connection, its number of pending requests and the time of its last progress. */
   readonly clients: Map<ConnectionId, { readonly pending: number; readonly atMs: number }>
 }
 
-/** One step of one server. */
 export interface ObservedStep {
+  /** The record of the server that takes the step. */
   readonly own: Activity
   readonly nowMs: number
   readonly event: ServerEvent
@@ -106,7 +98,6 @@ export interface ObservedStep {
   readonly effects: readonly ServerEffect[]
 }
 
-/** Creates the activity record for a process that is about to start. */
 export const makeActivity = (id: ServerId, server: Server, budgets: Budgets): Activity => ({
   budgets,
   attempts: { ...NO_ATTEMPTS },

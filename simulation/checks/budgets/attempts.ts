@@ -10,7 +10,7 @@ import { isQuorum } from './context.js'
 import { hasEffect } from '../effects.js'
 import { hasFired } from '../step.js'
 
-/** A server whose syncLimit is shorter may wait this long. */
+/** A server may continue an idle attempt for this long, even if its syncLimit is shorter. */
 const MIN_STALL_MS = 1000
 
 /** Checks a poll of an attempt, and updates the record of the server's attempts. */
@@ -51,7 +51,7 @@ const checkStall = (context: Context, step: ObservedStep): void => {
   const factor = 2 ** attempts.stalls
   const mustWait = hasReasonToWait(context, step)
   if (hasChangedRole(step)) {
-    // A voter that finds no leader is a second sign of failure.
+    // A reason to wait no longer counts once a LOOKING server has notified this one.
     if (idleMs < factor * budgets.syncMs || (mustWait && !attempts.hasSeenLooking))
       context.report('LIVE-2', `server ${id} ends its attempt after only ${idleMs} ms without progress`)
   } else if (!mustWait && idleMs >= factor * Math.max(budgets.syncMs, MIN_STALL_MS))

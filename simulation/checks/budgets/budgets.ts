@@ -1,16 +1,11 @@
-/**
- * Progress budgets are limits on how long servers may take to make progress. They are derived from the configuration
- * and the simulated delays.
- */
+/** Derives the limits on how long servers may take to make progress from their timeouts and the simulated delays. */
 import { MAX_SYNC_MS } from '../../world/disks/disk-queue.js'
 import { MAX_DELAY_MS } from '../../world/network/links.js'
 import type { WorldOptions } from '../../world/options.js'
 import { worldTiming, worldTimingOf } from '../../world/options.js'
 import type { Timeouts } from '../../world/timeouts.js'
 
-/**
- * The worst-case round trip: deliver a message, finish a running fsync, fsync the new data and deliver the response.
- */
+/** The worst-case round trip: a message, the fsync in progress, the fsync of the new data, and the response. */
 export const roundTripMs = 2 * MAX_DELAY_MS + 2 * MAX_SYNC_MS
 /** Votes, connection, discovery and synchronization need fewer than ten round trips. */
 export const joinMs = 10 * roundTripMs

@@ -10,7 +10,6 @@ import type { Budgets } from './budgets.js'
 import type { Health } from './health.js'
 import { votersIn } from '../members.js'
 
-/** The parts of the world that the checks read. */
 export interface BudgetHost extends WorldView {
   readonly options: WorldOptions
   readonly checks: Pick<Checks, 'committed'>
@@ -30,10 +29,7 @@ export const longestAmongRunning = ({ activities }: Context, name: keyof Budgets
 export const isQuorum = ({ groups }: WorldOptions, { peer }: Server, ids: readonly ServerId[]): boolean =>
   quorumPredicateOf(votersIn(peer.configuration.lastSeen), groups)(ids)
 
-/**
- * Returns whether the leader and its synchronized followers form a quorum. `syncedAtMs` is Infinity until a follower
- * has acknowledged NEWLEADER.
- */
+/** Returns whether the leader and the followers that have acknowledged NEWLEADER form a quorum. */
 export const hasSyncedQuorum = ({ options }: Context, leader: Activity): boolean => {
   const ids = [leader.id]
   for (const [id, { info, syncedAtMs }] of leader.learners)

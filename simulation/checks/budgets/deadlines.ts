@@ -2,9 +2,7 @@
  * Checks upper bounds on waiting times (LIVE-2…4, BCAST-8). Time counts toward a deadline only while the processes,
  * disks and links involved are healthy.
  *
- * `own` is the recorded activity of the checked server. A learner is a follower or an observer. `deadline(clause,
- * budgetMs, sinceMs, …)` reports a violation if more than `budgetMs` has passed since `sinceMs`. A time of Infinity
- * means "not yet", so its deadline never expires.
+ * `own` is the record of the checked server. A time of Infinity means "not yet", so its deadline never expires.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Activity, LearnerConnection } from './activity.js'
@@ -22,7 +20,7 @@ export const checkDeadlines = (context: Context, own: Activity): void => {
   const { budgets } = own
   const nowMs = context.nowMs()
   const startMs = Math.max(context.health.process(own.id), own.roleAtMs, own.serviceAtMs, own.configuredAtMs)
-  /** Reports an overdue wait. Time before the server's latest fault or change of role or configuration is free. */
+  /** Counts only the time since the server's latest fault or change of role or configuration. */
   const deadline: Deadline = (clause, budgetMs, sinceMs, what, peer) => {
     const waitedMs = nowMs - Math.max(startMs, sinceMs)
     if (waitedMs > budgetMs) {
@@ -30,8 +28,6 @@ export const checkDeadlines = (context: Context, own: Activity): void => {
       context.report(clause, `server ${own.id} ${wait} for ${waitedMs} ms, which exceeds the limit of ${budgetMs} ms`)
     }
   }
-  // The three cases are an established leader, a serving learner, and a server that is elected or has a leader but does
-  // not serve yet.
   const { service, peer } = own.server
   if (service.kind === 'Leader') checkLeader(context, own, deadline)
   else if (service.kind !== 'NotServing') {
@@ -112,10 +108,7 @@ const checkLearner = (context: Context, own: Activity, leader: Activity, deadlin
   if (isInitialMember) checkClients(context, own, leader, deadline)
 }
 
-/**
- * Checks that the server responds to pending client requests in time, provided that its leader has a healthy quorum.
- * A response may wait for a heartbeat, so the leader's tick applies.
- */
+/** Checks that clients get timely responses while a quorum is healthy. The leader's tick applies, for a heartbeat. */
 const checkClients = (context: Context, own: Activity, leader: Activity, deadline: Deadline): void => {
   const { budgets } = leader
   // A stopping leader ignores new requests.

@@ -1,8 +1,4 @@
-/**
- * Checks that servers leave a role or drop a learner only for a valid reason (LIVE-4, BCAST-8, BCAST-9).
- *
- * In a step, `own` is the checker's record of the server that takes the step. A learner is a follower or an observer.
- */
+/** Checks that servers leave a role or drop a learner only for a valid reason (LIVE-4, BCAST-8, BCAST-9). */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { isDeclared } from '../../../src/core/election/incomplete.js'
 import { lastZxid } from '../../../src/core/history.js'
@@ -16,7 +12,6 @@ import type { Context } from './context.js'
 import { hasSyncedQuorum } from './context.js'
 import { isVoter, votersIn } from '../members.js'
 
-/** Checks a step in which a server may have left its role or dropped a learner. */
 export const checkDepartures = (context: Context, step: ObservedStep): void => {
   const { own, before, event, effects } = step
   const { role } = before.peer
@@ -38,10 +33,7 @@ export const checkDepartures = (context: Context, step: ObservedStep): void => {
       context.report('BCAST-9', `server ${own.id} changes its role but stays connected to server ${id}`)
 }
 
-/**
- * Checks that state left over from a server's previous role cannot delay its current role. Call this after the step is
- * recorded.
- */
+/** Checks that no state of a previous role can delay the current one. Call this after the step is recorded. */
 export const checkLeftovers = ({ report }: Context, { own, before, after }: ObservedStep): void => {
   const { role, failedLeaders } = after.peer
   const isLearner = 'leader' in role
@@ -55,7 +47,7 @@ export const checkLeftovers = ({ report }: Context, { own, before, after }: Obse
     report('ELEC-15', `server ${own.id} has served clients but has not reset its record of failed leaders`)
 }
 
-/** ELEC-10: a voter shows a declared server that the ensemble is not new, so the server must start a new round. */
+/** Returns whether a voter shows that the ensemble is not new, although the operator has declared it so (ELEC-10). */
 const mustWithdraw = ({ before, event }: ObservedStep): boolean => {
   if (event.kind !== 'Notified' || !isDeclared(before.peer) || !isVoter(before, event.from)) return false
   const { state, vote } = event.notification

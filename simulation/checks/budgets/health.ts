@@ -1,40 +1,28 @@
-/**
- * Tracks when injected faults stop affecting each process, disk and link. It never looks at the state of a server.
- *
- * A `Part` is the fault record of one such component.
- */
+/** Tracks when injected faults stop affecting each process, disk and link. It never looks at the state of a server. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { timerNames } from '../../../src/core/timer.js'
 import type { Command } from '../../world/command.js'
 import { cutsBetween, MAX_DELAY_MS } from '../../world/network/links.js'
 import type { WorldView } from '../../world/world.js'
 
-/**
- * Each method returns the time from which a component is healthy. During a fault, that time is in the future or
- * infinite.
- */
+/** Four methods return the time from which a component is healthy. In a fault, it is in the future or infinite. */
 export interface Health {
   /** A process is healthy if it handles events and timers on time. */
   readonly process: (server: ServerId) => number
   readonly disk: (server: ServerId) => number
   /** A link is healthy only if it works in both directions and on both ports. */
   readonly link: (first: ServerId, second: ServerId) => number
-  /**
-   * Returns the time from which all processes, disks and links are healthy. Links that are still partitioned are
-   * ignored.
-   */
+  /** Covers all processes, disks and links, but ignores whether a link is still partitioned. */
   readonly all: () => number
   /** Records a command before it runs. Returns whether it injects or repairs a fault. */
   readonly record: (command: Command) => boolean
 }
 
+/** The faults of one process, disk or link. */
 interface Part {
   /** End of the latest temporary fault. */
   untilMs: number
-  /**
-   * The slowdown factor or clock rate, which is 1 for a healthy component. Any other value stays in effect until the
-   * fault is repaired.
-   */
+  /** The slowdown or the clock rate until the next repair. It is 1 for a healthy component. */
   factor: number
 }
 
@@ -50,11 +38,6 @@ const makeTable = (): ((key: number) => Part) => {
   return (key) => (parts[key] ??= { untilMs: -Infinity, factor: 1 })
 }
 
-/**
- * Creates a tracker in which all components start healthy. `process`, `disk`, `link` and `all` return the time from
- * which those components are healthy, or Infinity during a fault that lasts until it is repaired. `record` takes each
- * command before it runs, and returns whether it injects or repairs a fault.
- */
 export const makeHealth = (host: WorldView): Health => {
   const links = makeTable()
   const parts: Parts = {
@@ -64,7 +47,6 @@ export const makeHealth = (host: WorldView): Health => {
     // Both directions share one record, so the key is built from the sorted pair of ids.
     link: (first, second) => links(Math.min(first, second) * host.servers.length + Math.max(first, second)),
   }
-  // `untilMs` ends the latest temporary fault. A `factor` other than 1 is a lasting slowdown or clock drift.
   const healthySinceMs = ({ untilMs, factor }: Part): number => (factor === 1 ? untilMs : Infinity)
   return {
     process: (server) => healthySinceMs(parts.process(server)),
@@ -136,16 +118,13 @@ const setClockRate = ({ process, nodeOf, nowMs }: Parts, server: ServerId, rate:
   part.factor = rate
 }
 
-/**
- * Records a new disk slowdown. The fsync in progress keeps the old speed, so a previous slowdown lasts until it ends.
- */
+/** Records a new disk slowdown. A previous one lasts until the fsync in progress ends. */
 const setDiskFactor = ({ disk, nodeOf, nowMs }: Parts, server: ServerId, factor: number): void => {
   const part = disk(server)
   if (part.factor !== 1) extendFault(part, nodeOf(server)?.queue.syncing?.atMs ?? nowMs())
   part.factor = factor
 }
 
-/** Records how a command affects the health of links. */
 const recordLinkFault = (parts: Parts, command: Command): void => {
   const { link, servers } = parts
   /** Keeps a link unhealthy for one more round trip plus `ms`, because traffic in flight keeps its delay. */

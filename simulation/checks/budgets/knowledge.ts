@@ -92,20 +92,21 @@ const checkRecordedVotes = ({ report }: Context, { own, event, before, after }: 
   const { round, incarnation, incomplete } = after.peer
   const former =
     before.peer.role.kind === 'Looking' && before.peer.incarnation === incarnation ? before.peer.role : undefined
-  const heard = former !== undefined && event.kind === 'Notified' ? event : undefined
-  const isTrue = (set: 'received' | 'outOfElection', id: ServerId, recorded: Report): boolean =>
-    isSameReport(former?.[set].get(id), recorded) || (heard?.from === id && isSameReport(heard.notification, recorded))
+  const notified = former !== undefined && event.kind === 'Notified' ? event : undefined
+  const wasReceived = (set: 'received' | 'outOfElection', id: ServerId, recorded: Report): boolean =>
+    isSameReport(former?.[set].get(id), recorded) ||
+    (notified?.from === id && isSameReport(notified.notification, recorded))
   for (const [id, recorded] of role.received)
     if (
       recorded.round !== round ||
-      !(id === own.id ? isSameValue(recorded.vote, role.proposal) : isTrue('received', id, recorded))
+      !(id === own.id ? isSameValue(recorded.vote, role.proposal) : wasReceived('received', id, recorded))
     )
       report('ELEC-4', `server ${own.id} counts a vote that server ${id} has not cast in round ${round}`)
   for (const [id, recorded] of role.outOfElection)
-    if (recorded.state === 'LOOKING' || !isTrue('outOfElection', id, recorded))
+    if (recorded.state === 'LOOKING' || !wasReceived('outOfElection', id, recorded))
       report('ELEC-6', `server ${own.id} records a leader that server ${id} has not reported`)
-  if (heard === undefined || incomplete !== undefined) return
-  const { from, notification } = heard
+  if (notified === undefined || incomplete !== undefined) return
+  const { from, notification } = notified
   const { state, vote } = notification
   if (state === 'OBSERVING' || isAbstention(vote) || !isVoter(after, from) || !isVoter(after, vote.leader)) return
   if (notification.round === round && !isSameReport(role.received.get(from), notification))
@@ -128,7 +129,10 @@ const withReport = (role: Looking, sender: ServerId, sent: Report, round: Report
   outOfElection: new Map<ServerId, Report>(role.outOfElection).set(sender, sent),
 })
 
-/** Checks that a server joins a leader only if that server leads, and has a quorum or can get one (ELEC-6, ELEC-7). */
+/**
+ * Checks that a server joins a leader only if that server leads, and has a quorum (ELEC-6, ELEC-7). After its first
+ * resend, the server may also count the voters that are still looking.
+ */
 const checkJoin = ({ report, options }: Context, { own }: ObservedStep, evidence: Evidence, won: FinalVote): void => {
   const { sender, received, outOfElection, lookingMs, finalizing } = evidence
   const { leader, peerEpoch } = won.vote

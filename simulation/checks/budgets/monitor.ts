@@ -1,9 +1,9 @@
 /**
  * Checks the progress budgets at every step, also during faults. It draws no random numbers and schedules nothing.
  *
- * A budget is a limit on how long a server may take to make progress. Time counts only while the processes, disks and
- * links that it needs are healthy. An election has no budget during a partial partition, because the ensemble may have
- * no leader until that ends. A run with `--bug` has no budgets, because they could end it before the bug shows.
+ * Time counts only while the processes, disks and links that it needs are healthy. An election has no budget during a
+ * partial partition, because the ensemble may have no leader until that ends. A run with `--bug` has no budgets,
+ * because they could end it before the bug shows.
  *
  * The same record of each process's messages also shows what it may know (knowledge.ts) and keep (resources.ts).
  */
@@ -33,7 +33,6 @@ export interface BudgetMonitor extends WorldHooks {
   readonly excesses: () => readonly string[]
 }
 
-/** The monitor's state for one run. */
 interface MonitorState extends Context {
   /** One record per running process. */
   readonly activities: Map<ServerId, Activity>
@@ -45,7 +44,6 @@ interface MonitorState extends Context {
   timeouts: number
 }
 
-/** Creates the budget monitor for one run. */
 export const makeBudgetMonitor = (host: BudgetHost): BudgetMonitor => {
   const health = makeHealth(host)
   const state: MonitorState = { ...host, health, activities: new Map(), epochsAtMs: [], disturbedAtMs: 0, timeouts: 0 }

@@ -11,15 +11,13 @@ import { isMember, isVoter, votersIn } from '../members.js'
  * from this set.
  */
 export interface HealthyGroup {
+  /** The time since which the group has been free of faults. */
   readonly sinceMs: number
   /** The members that should be serving clients but are not. */
   readonly waiting: readonly Activity[]
 }
 
-/**
- * Returns the running servers that contain a quorum and have no link to any other running server, if such a group
- * exists. The result says since when the group has been free of faults, and which members do not serve yet.
- */
+/** Returns the healthy group among the running servers, if there is one. */
 export const healthyGroup = (context: Context): HealthyGroup | undefined => {
   const running = [...context.activities.values()]
   const canTalk = (first: Activity, second: Activity): boolean =>

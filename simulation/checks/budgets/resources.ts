@@ -22,7 +22,7 @@ export const checkTraffic = (
   )
   const isResponse = event.kind === 'Received' && event.side === 'leader' && event.packet.type === 'PING'
   for (const effect of effects) {
-    const to = controlledPeerOf(effect)
+    const to = controlMessageReceiverOf(effect)
     if (to === undefined || isResponse) continue
     const count = (traffic.counts.get(to) ?? 0) + 1
     traffic.counts.set(to, count)
@@ -33,8 +33,8 @@ export const checkTraffic = (
   }
 }
 
-/** Returns the receiver, if the effect is a message that no request accounts for. */
-const controlledPeerOf = (effect: ServerEffect): ServerId | undefined =>
+/** Returns the receiver if the effect is a vote, a dial or a PING. */
+const controlMessageReceiverOf = (effect: ServerEffect): ServerId | undefined =>
   effect.kind === 'Notify' || effect.kind === 'Connect' || (effect.kind === 'Send' && effect.packet.type === 'PING')
     ? effect.to
     : undefined
@@ -48,7 +48,7 @@ const FIXED_LIMITS: Readonly<Record<string, number>> = {
   'state.trust.digests': MAX_DIGESTS,
 }
 
-/** A limit also covers the arrays inside its collection. */
+/** Returns the fixed limit of the collection at this path, or of the one that contains it. */
 const fixedLimitOf = (path: string): number | undefined =>
   Object.entries(FIXED_LIMITS).find(([name]) => path.startsWith(name))?.[1]
 

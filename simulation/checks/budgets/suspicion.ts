@@ -23,7 +23,10 @@ export const checkSuspicion = (context: Context, step: ObservedStep): void => {
   if (hasFired(step, 'election.resend')) checkDuration(context, step, role)
 }
 
-/** ELEC-15.1: a learner records the failure of its own leader. A timeout or a second failure makes it a suspect. */
+/**
+ * Checks that a learner which leaves its leader before serving records that failure. The leader becomes a suspect after
+ * a timeout, if it has offered no epoch, or at its second failure (ELEC-15.1).
+ */
 const checkFailure = ({ report }: Context, { own, event, before, after }: ObservedStep): void => {
   const { role, service, failedLeaders } = before.peer
   const leader = 'leader' in role && service.kind === 'NotServing' ? role.leader : undefined

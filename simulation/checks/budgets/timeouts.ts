@@ -62,10 +62,7 @@ const timeouts: Readonly<Record<TimerName, Timeout>> = {
   },
 }
 
-/**
- * Checks that every timer that the server's role needs is running after a step, and is set to the right duration. Skips
- * steps that cannot have changed which timers are needed.
- */
+/** Checks that the timers which the role needs run with the right durations, if the step may have changed them. */
 export const checkTimeouts = ({ nodeOf, report }: Context, step: ObservedStep): void => {
   const { own, event, before, after, effects } = step
   const timerEffects = effects.filter((effect) => 'timer' in effect)

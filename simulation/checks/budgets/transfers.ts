@@ -1,9 +1,4 @@
-/**
- * Bounds the data that servers send, keep and write in order to catch up. SYNC-4, SYNC-5, SM-2.
- *
- * In a step, `own` is the checker's record of the server that takes the step. The committed window is the suffix of
- * committed entries that a server keeps in memory.
- */
+/** Bounds the data that servers send, keep and write in order to catch up. SYNC-4, SYNC-5, SM-2. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import * as Sequences from '../../../src/core/sequence.js'
 import type { Zxid } from '../../../src/core/zxid.js'
@@ -151,10 +146,7 @@ const checkWindow = (
     )
 }
 
-/**
- * Checks that a server saves a snapshot after applying between `snapCount / 2` and `snapCount` transactions (SM-2).
- * Also records the latest snapshot.
- */
+/** Checks that a snapshot follows `snapCount / 2` to `snapCount` applied transactions (SM-2), and records it. */
 const checkSnapshots = (
   { report, checks }: Context,
   { own, after, effects }: ObservedStep,

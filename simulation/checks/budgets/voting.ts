@@ -1,8 +1,6 @@
 /**
  * Checks the protocol steps that keep an election short (ELEC-1…11). No other check detects a skipped step, because the
  * election still succeeds after a retry.
- *
- * In a step, `own` is the checker's record of the server that takes the step.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import { lastZxid } from '../../../src/core/history.js'
@@ -18,9 +16,7 @@ import type { Context } from './context.js'
 import { isVoter, votersIn } from '../members.js'
 import { hasFired } from '../step.js'
 
-/**
- * Checks a server's election behaviour in one step. The checks do not depend on time, so they also apply during faults.
- */
+/** Checks one step of an election. The checks do not depend on time, so they also apply during faults. */
 export const checkVoting = (context: Context, step: ObservedStep): void => {
   const { role } = step.after.peer
   checkResponse(context, step)
@@ -129,7 +125,7 @@ const checkDecision = ({ report }: Context, { own, event, before, after }: Obser
     report('ELEC-5', `server ${own.id} keeps waiting although all voters agree`)
 }
 
-/** A voter must respond to a server that has missed the election result or is in an earlier round, and only to those. */
+/** Checks that a voter responds to a server that has missed the result or a round, but not to one with a leader. */
 const checkResponse = ({ report, options }: Context, step: ObservedStep): void => {
   const { own, event, before } = step
   if (event.kind !== 'Notified' || hasChangedRole(step)) return

@@ -1,7 +1,4 @@
-/**
- * Incremental invariant checks that run at every server step (H1–H4, E1, E2, Q1, Q2, RECV). Each violation names its
- * clause or property.
- */
+/** Checks ZAB's invariants at every step. spec/clauses/invariants.md defines their ids, such as H1, E2 and Q1. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Durable, ServiceState } from '../../../src/core/effect.js'
 import type { Entry } from '../../../src/core/message.js'
@@ -44,7 +41,6 @@ export interface Checks {
   readonly committed: () => readonly Entry<Transaction>[]
 }
 
-/** Creates the invariant checkers for one run. They report violations through `host.report`. */
 export const makeChecks = (host: ChecksHost): Checks => {
   const context = makeContext(host)
   const { recordOf, report } = context
@@ -83,8 +79,7 @@ const recoverEpochs = (host: ChecksHost, server: ServerId, record: ServerRecord)
     host.report('E2', `the disk of server ${server} has an epoch that was never written`)
   record.acceptedEpoch = disk.acceptedEpoch()
   record.currentEpoch = disk.currentEpoch()
-  // `durableEpoch` is the last currentEpoch that the `synced` check has examined. Lower it for a replaced disk, but
-  // never raise it, because a newer epoch must still be examined.
+  // A replaced disk may lower `durableEpoch`. It must not rise, because `checkSynced` has yet to examine a new epoch.
   record.durableEpoch = Math.min(record.durableEpoch, disk.currentEpoch())
   // The restarted server has not received a LEADERINFO yet.
   record.offered = 0

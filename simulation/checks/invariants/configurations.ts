@@ -2,7 +2,7 @@
  * Derives the voters of every history from the logged transactions, independently of the servers' state (RECFG-3).
  *
  * A zxid identifies the history that ends with it (H4). The voters of a history are those of its last reconfiguration,
- * or the founders if it has none.
+ * or the initial voters if it has none.
  */
 import type { Configuration, ServerId } from '../../../src/core/configuration.js'
 import type { Entry } from '../../../src/core/message.js'
@@ -19,7 +19,7 @@ import { votersIn } from '../members.js'
 export type Voters = readonly ServerId[]
 
 export interface ConfigurationsHost {
-  /** The founders. */
+  /** The initial voters. */
   readonly voters: Voters
   readonly isReconfigurable?: boolean
   readonly disk: (server: ServerId) => Disk
@@ -35,11 +35,10 @@ export interface ConfigurationsCheck {
   readonly votersAt: (last: Zxid) => Voters
   /** Returns whether the entry is a reconfiguration. */
   readonly isChange: (zxid: Zxid) => boolean
-  /** Returns the founders and the voters of all configurations proposed so far. */
+  /** Returns the initial voters and those of all configurations proposed so far. */
   readonly everVoters: () => Voters
 }
 
-/** Creates the configuration checker for one run. */
 export const makeConfigurations = (host: ConfigurationsHost): ConfigurationsCheck => {
   const byLastZxid = new Map<string, Configuration | undefined>()
   const at = (last: Zxid): Configuration | undefined => byLastZxid.get(Zxids.show(last))
@@ -69,7 +68,7 @@ export const makeConfigurations = (host: ConfigurationsHost): ConfigurationsChec
   }
 }
 
-/** Checks that a history begins with a configuration of the founders (RECFG-9). */
+/** Checks that a history begins with a configuration of the initial voters (RECFG-9). */
 const checkFirstEntry = (
   { voters, report }: ConfigurationsHost,
   zxid: Zxid,

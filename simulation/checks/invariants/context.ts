@@ -46,7 +46,6 @@ export interface Context extends ChecksHost {
   readonly compareReplicas: ReturnType<typeof makeReplicaComparison>
 }
 
-/** Creates the state for one run, with an empty committed sequence. */
 export const makeContext = (host: ChecksHost): Context => ({
   ...host,
   recordOf: makeServerRecords(),
@@ -69,6 +68,6 @@ export const isVoter = ({ configurations, disk }: Context, server: ServerId): bo
 export const votersWhere = (context: Context, predicate: (disk: ReturnType<Disk['vouched']>) => boolean): Voters =>
   context.configurations.everVoters().filter((voter) => predicate(context.disk(voter).vouched()))
 
-/** Without a custom predicate (`decide`) there are no weighted groups, so a quorum is a plain majority. */
+/** Returns whether `ids` are a quorum of `voters`: by the run's weighted groups, or else as a majority. */
 export const isQuorum = ({ decide }: Context, ids: Voters, voters: Voters): boolean =>
   (decide ?? quorumPredicateOf(voters, undefined))(ids)

@@ -1,9 +1,4 @@
-/**
- * Checks that state is durable before a server sends a message that depends on it (RECV-1…6, E1, Q1).
- *
- * `recordOf(server)` is the checkers' record of a server. An epoch's initial history is the log with which its leader
- * starts, and `initialEnds` holds its last zxid.
- */
+/** Checks that state is durable before a server sends a message that depends on it (RECV-1…6, E1, Q1). */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
@@ -13,9 +8,7 @@ import { isQuorum, isVoter, votersWhere } from './context.js'
 import { checkPrimary } from './primaries.js'
 import { commitUpTo, isCommitted } from './sequence.js'
 
-/**
- * Checks that currentEpoch ≤ acceptedEpoch (E1), and that the initial history is durable before currentEpoch (RECV-3).
- */
+/** Checks that currentEpoch ≤ acceptedEpoch (E1), and that the initial history is durable before it (RECV-3). */
 export const checkSynced = (context: Context, server: ServerId): void => {
   const { recordOf, report, initialEnds } = context
   const own = recordOf(server)

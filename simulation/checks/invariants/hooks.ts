@@ -25,7 +25,6 @@ export const makeInvariantChecks = (options: WorldOptions, { servers, nodeOf, re
   return checks
 }
 
-/** Returns the hooks that show each step to the invariant checkers. */
 export const invariantHooks = (checks: Checks): WorldHooks => ({
   started: (id, { durable, database }) => {
     const loggedZxids = Sequences.toArray(durable.entries).map(({ zxid }) => zxid)

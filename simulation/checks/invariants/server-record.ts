@@ -25,23 +25,19 @@ export type ServerRecords = (server: ServerId) => ServerRecord
 /** Returns the last zxid of the server's history, whether synced or not. */
 export const lastWritten = ({ written }: ServerRecord): Zxid => written.at(-1) ?? Zxids.ZERO
 
-/** Returns a lookup function that creates each server's record on first use. */
 export const makeServerRecords = (): ServerRecords => {
   const records = new Map<ServerId, ServerRecord>()
   return (server) => {
     const known = records.get(server)
     if (known !== undefined) return known
     const fresh: ServerRecord = {
-      // The snapshot's zxid, followed by the zxids in the log.
       written: [Zxids.ZERO],
       acceptedEpoch: 0,
       currentEpoch: 0,
-      // The last currentEpoch seen on the disk, and the last epoch that a leader has offered.
       durableEpoch: 0,
       offered: 0,
       service: { kind: 'NotServing' },
       database: undefined,
-      // The zxid of the latest state that clients could see.
       served: Zxids.ZERO,
     }
     records.set(server, fresh)

@@ -1,7 +1,7 @@
 /**
  * Checks that servers apply the committed sequence in order and that equal prefixes give equal states (SAME-STATE).
  *
- * A position is a number of applied entries. `recordOf(server)` is the checkers' record of a server.
+ * A position is a number of applied entries.
  */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'

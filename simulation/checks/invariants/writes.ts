@@ -1,8 +1,4 @@
-/**
- * Checks disk writes: logs grow in order, epochs never decrease, and committed entries survive (H1–H4, E2).
- *
- * `recordOf(server)` is the checkers' record of a server. Its `written` field lists the zxids in the server's log.
- */
+/** Checks disk writes: logs grow in order, epochs never decrease, and committed entries survive (H1–H4, E2). */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Durable } from '../../../src/core/effect.js'
 import type { Entry } from '../../../src/core/message.js'

@@ -32,6 +32,7 @@ export class Contacts {
     return this.contacts
   }
 
+  /** Records the NEWLEADER packets that a leader sends, and the learners' responses to those and to PINGs. */
   observe(step: WorldStep): void {
     const { after, effects, event, now } = step
     const heardAtMs = now.monotonicMs
@@ -41,7 +42,7 @@ export class Contacts {
       const contact = this.contacts.get(from)
       if (contact && packet.type === 'ACK' && packet.zxid.counter === 0)
         this.contacts.set(from, { ...contact, hasAnswered: true, heardAtMs })
-      // A report repeats the leader's clock.
+      // The counter of the response is the leader's clock at the time of its PING.
       if (contact && packet.type === 'PING' && isReport(step))
         this.contacts.set(from, {
           ...contact,

@@ -12,7 +12,6 @@ import { LeaderLeaseCheck, LearnerLeaseCheck } from './leases.js'
 import { SessionCheck } from './sessions.js'
 import { SyncCheck } from './syncs.js'
 
-/** Returns the hooks that check every step of every server. */
 export const checkKnowledge = (_options: VotingOptions, report: Report): WorldHooks => {
   const processes = new Map<ServerId, ProcessCheck>()
   return {

@@ -13,7 +13,7 @@ import type { Server } from '../../../src/server/state.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import type { ObservedStep } from '../step.js'
 import { type Contact, type Contacts, isReport, TOLERANCE_MS } from './contacts.js'
-import { isSynced, isVoting } from '../members.js'
+import { isSynced, isSyncedVoter } from '../members.js'
 
 const NEVER_MS = initial.renewedAtMs
 
@@ -61,7 +61,7 @@ export class LeaderLeaseCheck {
     if (after.service === before.service && isReport(step)) this.checkReport(step)
   }
 
-  /** Returns the time of the last question that the leader and the accepted learners have answered as a quorum. */
+  /** Returns the latest time since which the leader and accepted learners, as a quorum, have answered its packets. */
   private quorumMs(
     { config, now }: ObservedStep,
     { peer }: Server,
@@ -74,7 +74,7 @@ export class LeaderLeaseCheck {
     return Math.max(NEVER_MS, ...askedAtMs.values().filter(isAnswered))
   }
 
-  /** A learner's lease must not begin after the leader's own. */
+  /** Checks that a grant does not let the learner's lease begin after the leader's own, and records its start. */
   private checkGrant({ after, report }: ObservedStep, learner: ServerId, { quorumAgeMs }: Grant): void {
     const heardAtMs = this.contacts.all.get(learner)?.heardAtMs ?? Infinity
     const dueMs = Math.min(heardAtMs - after.lease.renewedAtMs, MAX_AGE_MS)
@@ -86,11 +86,11 @@ export class LeaderLeaseCheck {
     this.grantedFromMs.set(learner, heardAtMs - quorumAgeMs)
   }
 
-  /** A report renews the leader's lease at once. It also renews each grant that would gain more than a tick. */
+  /** Checks that a report renews the leader's lease at once, and each grant that would gain more than a tick. */
   private checkReport(step: ObservedStep): void {
     const { after, before, config, report } = step
     const { renewedAtMs } = after.lease
-    const dueMs = this.quorumMs(step, before, (id) => isVoting(before, id))
+    const dueMs = this.quorumMs(step, before, (id) => isSyncedVoter(before, id))
     if (renewedAtMs < dueMs) reportRenewal(step, dueMs)
     for (const [id, { heardAtMs }] of this.contacts.all) {
       // The age in a grant is rounded up.
@@ -103,9 +103,10 @@ export class LeaderLeaseCheck {
 
 export class LearnerLeaseCheck {
   private durationMs = 0
+  /** The time from which the grants so far let the learner count its lease. */
   private dueMs = NEVER_MS
   private acknowledgedAtMs: number | undefined
-  /** The time of the first report with each stamp. */
+  /** The time of the learner's first response to each PING, by the leader's clock in that PING. */
   private readonly reportedAtMs = new Map<number, number>()
 
   observe(step: ObservedStep): void {

@@ -18,7 +18,7 @@ import { type Contacts, TOLERANCE_MS } from './contacts.js'
 import { isMember, isSynced } from '../members.js'
 import { hasLogged } from '../effects.js'
 
-/** The activity of a session in one step. A `certain` one must extend the session, and any other may. */
+/** The activity of a session in one step. It must extend the session if `isCertain`, and otherwise may. */
 interface Activity {
   readonly isCertain: boolean
   /** The server that has received the session. */
@@ -98,7 +98,7 @@ export class SessionCheck {
     if (hasFired(step, 'session.expiry')) checkNextTimer(step, leadership)
   }
 
-  /** Only activity (SESS-2) and an outage (SESS-7.6) move a deadline, and to at most a tick beyond the timeout. */
+  /** Checks that only activity or a gap in the lease moves a deadline, at most a tick beyond the timeout (SESS-7.6). */
   private checkDeadline(step: ObservedStep, { activity, hasResumed, id, old, session }: Tracked, fail: Fail): void {
     const { after, config, event, now } = step
     const { deadlineMs, timeoutMs } = session
@@ -118,7 +118,7 @@ export class SessionCheck {
       fail('SESS-2', `has its deadline at ${deadlineMs} ms, instead of between ${earliestMs} and ${latestMs} ms`)
   }
 
-  /** The leader must remember every server that may still answer the client (SESS-7.5). */
+  /** Checks that the leader remembers every server that may still answer the client (SESS-7.5). */
   private checkServers({ activity, id, old, session }: Tracked, fail: Fail): void {
     const former = old === undefined ? [] : (this.owners.get(id) ?? [])
     const owners = new Set([...former, activity?.owner, session.owner].filter((each) => each !== undefined))
@@ -128,11 +128,13 @@ export class SessionCheck {
       fail('SESS-7', `wrongly counts as ${session.isInherited ? 'a former' : 'this'} leader's`)
   }
 
+  /** Checks that a session expires only after its deadline, and after its client must have noticed a lost server. */
   private checkExpiry(step: ObservedStep, id: SessionId, session: TrackedSession, fail: Fail): void {
     const { after, config, now } = step
     const { deadlineMs, isInherited, timeoutMs } = session
     const owners = [...(this.owners.get(id) ?? [])]
     const terms = termsOf(config.core.timing)
+    // A connected client's next request has arrived by this time.
     const horizonMs = deadlineMs - (isShort(terms, timeoutMs) ? 0 : Math.floor(timeoutMs / 3))
     const lostAtMs = Math.max(...owners.map((owner) => this.lostAtMs(step, owner, horizonMs)))
     const noticedAtMs = Math.max(
@@ -149,7 +151,10 @@ export class SessionCheck {
       fail('SESS-7', `expires ${noticedAtMs - now.monotonicMs} ms before its client must have noticed a lost server`)
   }
 
-  /** A leader may forget a non-member. It then knows only that the former lease has ended when that server returns. */
+  /**
+   * Like `Contacts.lostAtMs`, but allows for a leader that has forgotten a learner, as it may for a non-member or with
+   * reconfiguration. It then knows only that the learner's former lease had ended by its next NEWLEADER.
+   */
   private lostAtMs(step: ObservedStep, learner: ServerId, horizonMs: number): number {
     const { after, config } = step
     const lostAtMs = this.contacts.lostAtMs(step, learner, horizonMs)
@@ -173,7 +178,7 @@ interface Tracked {
 
 type Fail = (clause: string, what: string) => void
 
-/** A new leader warns exactly if longer terms of an earlier epoch delay the expiry of its sessions (SESS-7.11). */
+/** Checks that a new leader warns exactly if longer terms of an earlier epoch delay its expiries (SESS-7.11). */
 const checkWarning = ({ after, effects, report }: ObservedStep, { sessions }: Leadership): void => {
   const { current, running } = after.lease.terms
   const isDelayed = sessions.size > 0 && !isCovered(running, current)
@@ -181,7 +186,7 @@ const checkWarning = ({ after, effects, report }: ObservedStep, { sessions }: Le
     report('SESS-7', `${isDelayed ? 'does not warn' : 'warns without a reason'} that sessions may expire later`)
 }
 
-/** The leader tracks every session, and none whose closeSession it has applied. */
+/** Checks that the leader tracks every session, and none whose closeSession it has applied. */
 const checkTable = ({ after: { database }, report }: ObservedStep, { outstanding, sessions }: Leadership): void => {
   const proposed = Sequences.last(outstanding)?.applied.database
   for (const id of SortedMaps.keys(database.sessions))
@@ -191,7 +196,7 @@ const checkTable = ({ after: { database }, report }: ObservedStep, { outstanding
       report('ACCOUNTING', `still tracks the closed session ${showSessionId(id)}`)
 }
 
-/** A short session waits for a report after its deadline. That must not cost it a whole further tick. */
+/** Checks that the expiry timer fires again within half a tick if an overdue short session waits for a report. */
 const checkNextTimer = ({ after, config, effects, now, report }: ObservedStep, { sessions }: Leadership): void => {
   const { core, tickTimeMs } = config
   const hasJustResumed = now.monotonicMs - after.processPauses.resumedAtMs < tickTimeMs

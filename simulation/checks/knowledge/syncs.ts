@@ -12,7 +12,7 @@ import type { ConnectionId } from '../../../src/server/event.js'
 import type { Packet } from '../../../src/server/packet.js'
 import * as SortedMaps from '../../../src/collections/sorted-map.js'
 import type { ObservedStep } from '../step.js'
-import { isSynced, isVoting } from '../members.js'
+import { isSynced, isSyncedVoter } from '../members.js'
 
 type Source = { readonly connection: ConnectionId } | { readonly learner: ServerId }
 
@@ -24,7 +24,7 @@ interface Sync {
   /** On a leader, a quorum has confirmed it. On a learner, the leader has responded. */
   isConfirmed: boolean
   /** The PINGs that the leader has sent since the sync arrived, and the servers that have confirmed the leader. */
-  readonly questions: Set<string>
+  readonly pings: Set<string>
   readonly confirmers: Set<ServerId>
 }
 
@@ -53,8 +53,8 @@ export class SyncCheck {
   private pending: Sync[] = []
   /** On a learner, the syncs that wait for the leader's SYNC, in order. */
   private readonly forwarded: (Sync | undefined)[] = []
-  /** On a leader, the label of each voter's open question. */
-  private readonly openQuestions = new Map<ServerId, number>()
+  /** On a leader, the round of confirmation that each voter has yet to answer. Its PING has that label as its epoch. */
+  private readonly pendingRounds = new Map<ServerId, number>()
 
   observe(step: ObservedStep): void {
     const { after, before, effects, event } = step
@@ -79,7 +79,7 @@ export class SyncCheck {
     if (arrival === undefined) return undefined
     const covers = lastZxid(step.before.peer.history)
     const confirmers = new Set([step.config.core.self])
-    const sync: Sync = { ...arrival, covers, isConfirmed: false, questions: new Set(), confirmers }
+    const sync: Sync = { ...arrival, covers, isConfirmed: false, pings: new Set(), confirmers }
     this.pending.push(sync)
     return sync
   }
@@ -92,9 +92,9 @@ export class SyncCheck {
     }
     if (before.service.kind !== 'Leader' || (packet.type !== 'PING' && packet.type !== 'ACK')) return
     const { type, zxid } = packet
-    if (type === 'PING' && this.openQuestions.get(from) === zxid.epoch) this.openQuestions.delete(from)
-    for (const { confirmers, covers, questions } of this.pending)
-      if (type === 'PING' ? questions.has(keyOf(from, zxid)) : zxid.counter > 0 && Zxids.isAfter(zxid, covers))
+    if (type === 'PING' && this.pendingRounds.get(from) === zxid.epoch) this.pendingRounds.delete(from)
+    for (const { confirmers, covers, pings } of this.pending)
+      if (type === 'PING' ? pings.has(keyOf(from, zxid)) : zxid.counter > 0 && Zxids.isAfter(zxid, covers))
         confirmers.add(from)
   }
 
@@ -104,15 +104,15 @@ export class SyncCheck {
       checkCompletion(step, sync, committedZxid(step.after.peer.history))
     }
     if (packet.type !== 'PING') return
-    for (const { isConfirmed, questions } of this.pending) if (!isConfirmed) questions.add(keyOf(to, packet.zxid))
+    for (const { isConfirmed, pings } of this.pending) if (!isConfirmed) pings.add(keyOf(to, packet.zxid))
     // A negative epoch is the label of a round.
-    const [label, open] = [packet.zxid.epoch, this.openQuestions.get(to)]
+    const [label, open] = [packet.zxid.epoch, this.pendingRounds.get(to)]
     if (label >= 0 || label === open) return
     if (open !== undefined)
       step.report('READ-2', `asks server ${to} a second question before it has answered the first`)
-    if (!isVoting(step.before, to) && !isVoting(step.after, to))
+    if (!isSyncedVoter(step.before, to) && !isSyncedVoter(step.after, to))
       step.report('READ-2', `asks server ${to} to confirm a sync, although it is no synchronized voter`)
-    this.openQuestions.set(to, label)
+    this.pendingRounds.set(to, label)
   }
 
   private respond(step: ObservedStep, connection: ConnectionId, shown: Zxid): void {
@@ -127,23 +127,23 @@ export class SyncCheck {
     return index < 0 ? undefined : this.pending.splice(index, 1)[0]
   }
 
-  /** The end of a connection ends the learner's syncs and its question. */
+  /** Forgets the syncs and the pending round of a learner whose connection has ended. */
   private drop(learner: ServerId): void {
     this.pending = this.pending.filter(({ source }) => !('learner' in source) || source.learner !== learner)
-    this.openQuestions.delete(learner)
+    this.pendingRounds.delete(learner)
   }
 
-  /** A sync must not wait for the next periodic PING, so each voter that it lacks has an open question. */
+  /** Checks that the leader has asked each voter that a sync lacks, without waiting for a periodic PING. */
   private checkAsked({ after, report }: ObservedStep): void {
     const sync = this.pending.findLast(({ isConfirmed }) => !isConfirmed)
     if (sync === undefined || after.peer.role.kind !== 'Leading') return
     for (const { id } of after.peer.role.learners)
-      if (isVoting(after, id) && !sync.confirmers.has(id) && !this.openQuestions.has(id))
+      if (isSyncedVoter(after, id) && !sync.confirmers.has(id) && !this.pendingRounds.has(id))
         report('READ-2', `does not ask server ${id} to confirm a sync`)
   }
 }
 
-/** A step may change the voters before or after it counts them. */
+/** Returns whether a quorum has confirmed the sync, among the voters before or after the step. */
 const hasQuorum = ({ after, before }: ObservedStep, { confirmers }: Sync): boolean =>
   [before, after].some(({ peer }) => isQuorum(peer.configuration.lastSeen.quorums, (id) => confirmers.has(id)))
 
@@ -157,7 +157,7 @@ const isStillWaiting = (step: ObservedStep, sync: Sync): boolean => {
   return false
 }
 
-/** @param reached the last transaction that the completion covers */
+/** Checks that a completed sync is confirmed, and that the zxid `reached` covers it. */
 const checkCompletion = ({ report }: ObservedStep, sync: Sync | undefined, reached: Zxid): void => {
   if (sync === undefined) return report('READ-2', 'answers a sync that it has not received')
   const [clause, name] = sync.isBarrier ? ['SESS-8', 'the barrier of a resumed session'] : ['READ-2', 'a sync']

@@ -14,8 +14,8 @@ import { KnownTerms } from '../terms.js'
 import { hasFired } from '../step.js'
 
 /** What a leader has exchanged with one learner since its last NEWLEADER. Times are on the leader's monotonic clock. */
-export class LearnerRecord {
-  /** The stamp in the learner's last report. */
+class LearnerRecord {
+  /** The leader's clock in the last PING that the learner has answered. */
   stamp: number | undefined
   /** The time of the last report, or of the ACK of NEWLEADER. */
   heardAtMs = Infinity
@@ -102,7 +102,7 @@ export class SenderMemory {
     learner.shortestRoundTripMs = Math.min(roundTripMs, learner.shortestRoundTripMs ?? Infinity)
   }
 
-  /** A session that ends when the timer fires has expired. */
+  /** Records the sessions that the expiry timer has ended, for each learner that has served them. */
   private recordExpiries({ after, before }: WorldStep): void {
     if (before.leadership === undefined || after.leadership === undefined) return
     for (const [id, { isClosing, owners }] of SortedMaps.entries(before.leadership.sessions)) {

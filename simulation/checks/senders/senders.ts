@@ -9,7 +9,6 @@ import type { Fields, Rule, Sender } from './fields.js'
 import { FORWARDED, GRANT, LEADER_PING, LEARNER_PING, NOTIFICATION, PACKETS, TERMS, TOUCH } from './fields.js'
 import { SenderMemory } from './memory.js'
 
-/** Returns the hooks that check every message of every server. */
 export const checkSenders = (_options: VotingOptions, report: Report): WorldHooks => {
   const memories = new Map<ServerId, SenderMemory>()
   const liveTerms = new LiveTerms()

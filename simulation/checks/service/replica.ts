@@ -1,9 +1,4 @@
-/**
- * The state of the sequential model at one position in an epoch history. It also tracks sessions, timestamps and node
- * lifetimes.
- *
- * The sequential model is the reference implementation of ZooKeeper's data tree, against which servers are checked.
- */
+/** The sequential model at one position in an epoch history, with sessions, timestamps and node lifetimes. */
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Zxid } from '../../../src/core/zxid.js'
 import * as Zxids from '../../../src/core/zxid.js'
@@ -127,7 +122,6 @@ export class ModelReplica {
       // mode 4 does too.
       const isContainerInMulti =
         operation.op === 'multi' && 'flags' in part && (part.flags === 4 || part.op === 'createContainer')
-      // `lifetimes` maps each node that the leader may delete by itself to its TTL in milliseconds, or to 'container'.
       if (part.op === 'delete') this.lifetimes.delete(path)
       else if (part.op === 'createTTL' && part.flags > 4) this.lifetimes.set(path, Number(part.ttlMs))
       else if (operation.op === 'createContainer' || isContainerInMulti) this.lifetimes.set(path, 'container')

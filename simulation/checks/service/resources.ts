@@ -62,7 +62,7 @@ export class ResourceCheck {
     }
   }
 
-  /** A learner forwards a request once, in the step that receives it. It forgets each question when its answer arrives. */
+  /** Checks that a learner forwards one request per step at most, and keeps only unanswered syncs and revalidations. */
   private checkForwarding(step: ObservedStep): void {
     const { after, before, effects, event } = step
     let requests = 0
@@ -127,8 +127,9 @@ export class ResourceCheck {
 }
 
 /**
- * Checks the credit of a connection against the messages of one step. The server may wait for the client to read only
- * after a full batch, because each wait delays the next responses.
+ * Checks a connection's credit, which is the number of bytes left in its batch of responses, against one step's
+ * messages. The server may wait for the client to read only after a full batch, because each wait delays the next
+ * responses.
  */
 const checkCredit = (
   { config: { limits }, effects, event, report }: ObservedStep,
@@ -162,7 +163,7 @@ const isServerLoadAbove = ({ after, config }: ObservedStep, share: number): bool
   after.outstandingRequests > share * config.globalOutstandingLimit ||
   after.outstandingBytes > share * config.limits.outstandingBytes
 
-/** Returns the work for a request in responses. A step's worth of restored watches equals a step's worth of responses. */
+/** Returns the work for a request, counted in responses. A full batch of watches equals a full batch of responses. */
 const weightOf = ({ limits }: ServerConfig, request: Request): number => {
   if ('relativeZxid' in request)
     return Math.ceil((watchCountOf(request) * limits.answersPerStep) / limits.watchesPerStep) || 1

@@ -60,10 +60,7 @@ export class WatchModel {
     return matches
   }
 
-  /**
-   * Adds, checks or removes the watches of one path, and returns the expected result code. Mode 0 adds a persistent
-   * watch, and mode 1 a recursive one.
-   */
+  /** Returns the expected result of a request for one path's watches. Mode 0 is persistent, and mode 1 recursive. */
   execute(request: Extract<Request, { readonly op: 'addWatch' | 'checkWatches' | 'removeWatches' }>): ErrorName {
     const { paths } = this
     if (request.op === 'addWatch') {

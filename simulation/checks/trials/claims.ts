@@ -8,6 +8,7 @@ import type { Trial } from './trial.js'
 import { isOneIn } from './trial.js'
 import { hasEffect, hasLogged } from '../effects.js'
 
+/** How far a claim may exceed a server's epoch: in general, while a leader collects epochs, and in a vote. */
 const REACH = 1000
 const CATCH_UP = 64_000
 const VOTE_REACH = 10_000
@@ -55,7 +56,10 @@ export const forgedEpoch: Trial = {
   },
 }
 
-/** A voter that has just started adopts a vote with the epoch that the bounds leave, even if it drops the hint. */
+/**
+ * A voter that has just started lowers a vote's epoch to the bound, and adopts the vote even if its configuration is
+ * forged. It refuses a vote with the largest epoch.
+ */
 export const forgedVote: Trial = {
   isPossible: ({ after: { peer }, event }) =>
     event.kind === 'Started' &&

@@ -22,7 +22,10 @@ const withTree = (server: Server, change: Partial<Server['database']['tree']>): 
   database: { ...server.database, tree: { ...server.database.tree, ...change } },
 })
 
-/** A digest that may be Apache ZooKeeper's counts only against a recovered tree. Otherwise the learner only warns. */
+/**
+ * A learner with a wrong tree suspects its history. If its leader may run Apache ZooKeeper, it only warns, unless the
+ * tree comes from its own recovery.
+ */
 export const wrongTree: Trial = {
   isPossible: hasAppliedOne,
   run: ({ copy, expect, random, step: { after, before, event } }) => {

@@ -54,7 +54,7 @@ const expectIgnored = (bench: Bench, subject: string, copy: Copy, event: Notifie
   bench.expect('RECV-16', `with a sender ${subject}`, actual, { isUnchanged: true, responds, logsAgain: false })
 }
 
-/** RECV-16.3, RECV-16.4 */
+/** A server ignores the notifications of exactly the senders from another ensemble. RECV-16.3, RECV-16.4. */
 export const ensembleIds: Trial = {
   isPossible: ({ event }) => event.kind === 'Notified',
   run: (bench) => {
@@ -91,7 +91,7 @@ export const requiredId: Trial = {
   },
 }
 
-/** RECV-16.5. The shell asks these two questions at the quorum port. */
+/** A leader refuses a learner with another id, and a learner sends the id that its leader can read. RECV-16.5. */
 export const learnerIds: Trial = {
   isPossible: ({ event }) => event.kind === 'Connected',
   run: (bench) => {
@@ -121,7 +121,7 @@ const withHistoryId = (server: Server, { confirmedAt, id }: HistoryTag): Server 
   return { ...server, database: { ...server.database, tree } }
 }
 
-/** RECV-16.9 to RECV-16.11 */
+/** A server rejects a peer with another history id, once one of the ids is confirmed. RECV-16.9 to RECV-16.11. */
 export const historyIds: Trial = {
   isPossible: ({ after, event }) =>
     event.kind === 'Notified' && after.peer.incomplete === undefined && after.lastProcessed.counter > 0,

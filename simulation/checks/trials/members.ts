@@ -34,7 +34,7 @@ type Peer = keyof typeof PEERS
 
 const UNUSUAL = ['withoutId', 'withFixedVoters', 'apache'] as const satisfies readonly Peer[]
 
-/** Returns a leader that has an id and an unused secret, and has heard from nobody. */
+/** Returns a leader that has an id and an unused secret, and has received no notification. */
 const newLeader = ({ copy, step: { after } }: Bench): Copy => {
   const sessionSecret = { ...after.sessionSecret, current: { value: secret('drawn'), isInUse: false } }
   const knowledge = { identity: Identities.initial, knownPeers: KnownPeers.initial, sessionSecret }
@@ -46,7 +46,10 @@ const otherMembersOf = ({ step: { after, id: self } }: Bench): readonly ServerId
   return [...new Set([...committed.members, ...lastSeen.members].map(({ id }) => id))].filter((id) => id !== self)
 }
 
-/** The members introduce themselves twice. RECV-16.6, SESS-10.3. */
+/**
+ * Each member notifies the leader twice. It must require the ensemble id and use its session secret exactly when its
+ * peers support them. RECV-16.6, SESS-10.3.
+ */
 export const introductions: Trial = {
   isPossible: isReadyLeader,
   run: (bench) => {
@@ -151,7 +154,7 @@ const lineOf = (member: Member): string => `server.${member.id}=${renderServerLi
 
 const REQUESTS = 4
 
-/** RECFG-1, RECFG-2 */
+/** A leader proposes a random change of members, or refuses it for a rule that it breaks. RECFG-1, RECFG-2. */
 export const reconfigRequests: Trial = {
   isPossible: (step) => step.config.core.reconfiguration === 'Enabled' && isReadyLeader(step),
   run: (bench) => {

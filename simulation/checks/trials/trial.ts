@@ -28,7 +28,7 @@ export interface Bench {
   readonly expect: (clause: string, subject: string, actual: unknown, expected: unknown) => void
 }
 
-/** A server whose effects nobody performs. Its clock stands still. */
+/** A server whose effects are not performed. Its clock stands still. */
 export class Copy {
   constructor(
     private readonly program: Program,

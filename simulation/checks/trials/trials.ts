@@ -26,7 +26,7 @@ const TRIALS: readonly Trial[] = [
   ...[fullTree, softQuota, backlog, forgedEpoch, forgedVote],
 ]
 
-/** A trial skips more and more of its opportunities, so that a long run costs little more than a short one. */
+/** A trial skips a random number of the steps that allow it. The bound grows with each use, to keep long runs cheap. */
 const FIRST_GAP = 4
 const GAP_FACTOR = 32
 
