@@ -1,6 +1,7 @@
 /**
- * Builds workloads from episodes. An episode is a short command sequence with random participants and delays. It steers
- * the ensemble into a situation that independent random commands rarely reach.
+ * Builds workloads from episodes, in which nested arrays only group the commands. An episode is a short command
+ * sequence with random participants and delays. It steers the ensemble into a situation that independent random
+ * commands rarely reach.
  */
 import * as fc from 'fast-check'
 import type { ServerId } from '../../src/core/configuration.js'
@@ -152,9 +153,7 @@ export const wait = (ms: number, maximumMs = ms): Steps => objects({ kind: 'adva
 export const waitOneOf = (...timesMs: readonly number[]): Steps => either(...timesMs.map((ms) => wait(ms)))
 /** Crashes a server. By default, a random prefix of its unsynced writes survives. */
 export const crash = (server: ServerId, loss?: Loss): Command => ({ kind: 'crash', server, ...(loss && { loss }) })
-/** Stops a server gracefully. */
 export const shutDown = (server: ServerId): Command => ({ kind: 'shutDown', server })
-/** Restarts a stopped server. */
 export const restart = (server: ServerId): Command => ({ kind: 'restart', server })
 /** Cuts all links of a server. */
 export const isolate = (server: ServerId): Command => ({ kind: 'isolate', server })
@@ -169,7 +168,6 @@ export const slowLink = (from: ServerId, to: ServerId): Command => ({ kind: 'slo
 /** Resets the connections between two servers, which drops the messages in flight. */
 export const reset = (first: ServerId, second: ServerId): Command => ({ kind: 'reset', first, second })
 export const heal: Command = { kind: 'heal' }
-/** Sends a request. */
 export const request = (client: number, sent: ClientAction): Command => ({ kind: 'request', client, action: sent })
 /** Sends a write that always produces a transaction. */
 export const append = (client: number): Command =>

@@ -1,5 +1,6 @@
 /** The steps from which the schedules of `zab fuzz --node` are built, and the parts that the servers play in them. */
 import * as fc from 'fast-check'
+import { countTo } from '../world/options.js'
 import { between, objects, weighted } from './combinators.js'
 import type { Steps } from './episodes.js'
 import { crash, either, heal, isolate, maybe, repeat, request, reset, restart } from './episodes.js'
@@ -28,9 +29,9 @@ export interface Groups {
   readonly pivots: readonly ServerId[]
 }
 
-/** The pivot is often the first or the last server, which loses the ties of many elections. */
+/** Splits the voters. The pivot is often the first or the last server, which loses the ties of many elections. */
 export const groupsOf = (voters: number, stage: Stage): fc.Arbitrary<Groups> => {
-  const servers = Array.from({ length: voters }, (_, index) => index + 1)
+  const servers = countTo(voters)
   const size = (servers.length - 1) >> 1
   const shuffled = fc.shuffledSubarray([...servers], { minLength: servers.length })
   const pivot =
@@ -48,7 +49,7 @@ export const oneOf = (...choices: readonly (readonly [weight: number, steps: Ste
 /** Includes the steps a quarter of the time. */
 export const rarely = (...steps: readonly Steps[]): Steps => oneOf([3, []], [1, steps])
 
-/** This request is the simplest, so shrinking leaves it alone. */
+/** Submits a value. This request is the simplest, so shrinking leaves it alone. */
 export const submit = request(0, { op: 'create', path: '/a', value: 0 })
 /** Clients read from every server, now and for the rest of the run. Any other request is a submission. */
 export const startReads = request(0, { op: 'getData', path: '/a' })
@@ -60,7 +61,7 @@ export const roundTrip = wait(20)
 export const load = repeat(between(1, 3), submit, maybe(briefly))
 export const propose = [load, roundTrip]
 
-/** Counting events instead of time stops in each phase of a protocol, however short the phase is. */
+/** Waits for up to `max` events. Unlike a timed wait, that can stop in each phase of a protocol, however short. */
 export const events = (max: number): Steps => objects({ kind: 'next' }, { count: between(1, max) })
 export const until = (of: Milestone, max = 1, min = 1): Steps =>
   objects({ kind: 'next', of }, { count: between(min, max) })

@@ -70,7 +70,7 @@ export const aimedSchedules = (
   return schedulesOf(voters, faults, features, commands)
 }
 
-/** Reads and disorder change the timing at which the commands aim, so many schedules do without them. */
+/** Builds schedules. Only some begin with reads or disorder, which change the timing that the commands aim at. */
 const schedulesOf = (
   voters: number,
   faults: readonly FaultName[],

@@ -1,7 +1,4 @@
-/**
- * Arbitraries for the requests of raw clients, which may be invalid. A value that is repeated in a list of choices is
- * more likely.
- */
+/** Generates the requests of raw clients, which may be invalid. A repeated value in a list is more likely. */
 import * as fc from 'fast-check'
 import type { Acl, Id } from '../../src/service/acl.js'
 import { ANYONE, permission } from '../../src/service/acl.js'

@@ -84,10 +84,7 @@ export const shrink = async <A>(
     lastResort: () => lastResort?.(best) ?? [],
     keyOf,
   })
-  /**
-   * Runs a candidate, and keeps it as `best` if it still fails. Interrupts fast-check after an error or once `isOver`
-   * holds.
-   */
+  /** Runs a candidate, and keeps it as `best` if it still fails. Stops fast-check after an error or `isOver`. */
   const passes = async (candidate: A): Promise<boolean> => {
     // The argument `true` makes fast-check stop instead of skipping the candidate.
     if (errors.length > 0 || isOver()) throw new fc.PreconditionFailure(true)

@@ -1,9 +1,4 @@
-/**
- * Simplifies a failing schedule: fewer settings, fewer commands, a smaller world, and then simpler commands.
- *
- * A *world* is one simulated ensemble with its clients. A *schedule* is a world's options and the commands to run in
- * it.
- */
+/** Simplifies a failing schedule: fewer settings, fewer commands, a smaller world, and then simpler commands. */
 import type { Command } from '../world/command.js'
 import type { WorldOptions } from '../world/options.js'
 import { plainOptions, serversOf } from '../world/options.js'

@@ -12,11 +12,11 @@ import { limits } from '../../../src/configuration/limits.js'
 import { membersIn } from '../../../src/configuration/server-lines.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { EPOCH_FILES } from '../../../src/storage/superblock/epoch-files.js'
-import { SUPERBLOCK, VERSION_DIRECTORY } from '../../../src/storage/files/names.js'
+import { SUPERBLOCK } from '../../../src/storage/files/names.js'
 import { decodeSuperblock, type Superblock } from '../../../src/storage/superblock/superblock.js'
 import type { Workload } from '../clients/workload.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
-import { HOME, isListed, ZOO_CFG, zooCfgOf } from '../ensemble/installation.js'
+import { dataFile, isListed, ZOO_CFG, zooCfgOf } from '../ensemble/installation.js'
 import type { Server } from '../ensemble/server.js'
 
 /** Twice the longest period of a task. */
@@ -36,8 +36,6 @@ interface Subject {
 
 const textOf = ({ machine }: Server, path: string): string => new TextDecoder().decode(machine.disk.read(path))
 
-const dataFile = (name: string): string => `${HOME}/${VERSION_DIRECTORY}/${name}`
-
 /** Returns whether the superblock passes the test. A server may not notice damage to its files before its next start. */
 const isStored = (server: Server, test: (superblock: Superblock) => boolean): boolean => {
   if (server.isDamaged) return true
@@ -45,7 +43,7 @@ const isStored = (server: Server, test: (superblock: Superblock) => boolean): bo
   return superblock !== undefined && test(superblock)
 }
 
-/** A server does not undo an edit of a hand-written file, but it must warn the operator. */
+/** Returns whether the server lines list the members. For a hand-written file with an edit, a warning suffices. */
 const hasCurrentLines = ({ ensemble, server, view }: Subject): boolean => {
   const { isWriting, problem } = view.lines()
   if (ensemble.isStatic || isWriting) return !isWriting
@@ -56,8 +54,8 @@ const hasCurrentLines = ({ ensemble, server, view }: Subject): boolean => {
 }
 
 /**
- * A report expects no response, so a server does not replace a link that a firewall has forgotten. The reports then wait
- * for the next election or for TCP to give up, which takes longer than this check.
+ * Returns whether a voter has stored the last commit of each other voter. It skips links with a firewall: a sender
+ * cannot notice that the firewall has forgotten its connection until TCP gives up, which outlasts this check.
  */
 const hasCurrentFloors = ({ ensemble, server }: Subject): boolean => {
   const voters = ensemble.voters()

@@ -18,7 +18,7 @@ export const checkCounters = async (
   network: Network,
   servers: readonly Server[],
 ): Promise<void> => {
-  // The port shows its own counts only at its limits, where contract/clients.ts checks them.
+  // A port uses its counts only at its limits, so a flood lets contract/clients.ts check them.
   const peerPort = pick(ensemble.loop.random, [PORTS.quorum, PORTS.election])
   await Promise.all(
     servers.map((server, nth) => flood(ensemble, network, server, nth > 0 ? [PORTS.client] : [PORTS.client, peerPort])),

@@ -74,7 +74,7 @@ export class FinalPhase {
     private readonly conditions: FinalConditions,
   ) {}
 
-  /** Requires a quorum of complete voters, or that all members serve. It leaves some servers stopped. */
+  /** Call it only with a quorum of complete voters, or if all members serve. It leaves some servers stopped. */
   async run(): Promise<void> {
     const { ensemble } = this
     this.applyConditions()
@@ -257,7 +257,7 @@ export class FinalPhase {
     await this.checkRequests(client, write, count, limitMs, what)
   }
 
-  /** Each read may take one round, because a server with a full backlog reads no request until its disk catches up. */
+  /** Times a burst of reads. Each may take one round, because a server with a full backlog waits for its disk. */
   private checkReads({ client, path, server }: Session): Promise<void> {
     const what = `reading ${BURST_REQUESTS} values from server ${server.id}`
     const limitMs = BURST_REQUESTS * this.roundMs
@@ -270,7 +270,7 @@ export class FinalPhase {
       if (reply?.error !== errorCode.OK) this.ensemble.log.report('DISRUPTION', `${what} fails`)
   }
 
-  /** Recovery notices the loss of a commit only once the superblock records it. */
+  /** Checks that the superblock records the last commit in time. Until then, recovery would not notice its loss. */
   private async checkRecord({ id, machine, state }: Server): Promise<void> {
     const applied = state?.database.lastProcessed ?? Zxids.ZERO
     const isRecorded = (): boolean => !Zxids.isBefore(superblockOf(machine.disk)?.committed ?? Zxids.ZERO, applied)

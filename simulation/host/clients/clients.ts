@@ -11,10 +11,10 @@ import type { SessionId } from '../../../src/service/session.js'
 import { ClientSession } from '../../../src/client/shell/session.js'
 import type { Network } from '../../../src/host/host.js'
 import { decodeConnectRequest, encodeConnectRequest } from '../../../src/wire/client.js'
-import { Writer } from '../../../src/wire/jute.js'
 import type { ClientLog } from '../../world/clients/client-log.js'
 import { PORTS } from '../ensemble/installation.js'
 import type { Server } from '../ensemble/server.js'
+import { bytesOf, LENGTH_BYTES } from './frames.js'
 
 export interface ClientOptions {
   /** The servers, in the order in which the client tries them. */
@@ -120,15 +120,11 @@ export const askingFor = (network: Network, nextTimeoutMs: () => number): Networ
       socket.write = write
       const request = decodeConnectRequest(frame.subarray(LENGTH_BYTES))
       if (isLeft(request)) throw new Error('the first frame of a client is no handshake')
-      const writer = new Writer()
-      encodeConnectRequest(writer, { ...request.right, timeoutMs: nextTimeoutMs() })
-      return write(writer.written())
+      return write(bytesOf(encodeConnectRequest, { ...request.right, timeoutMs: nextTimeoutMs() }))
     }
     return socket
   },
 })
-
-const LENGTH_BYTES = 4
 
 /** The flag of a node that ends with its session. */
 export const EPHEMERAL = 1

@@ -14,7 +14,7 @@ import type { Network } from '../../../src/host/host.js'
 import { showAddress } from '../../../src/transport/address.js'
 import { inTurn, pick, shuffle } from '../../world/random.js'
 import { askingFor, RECONNECT_DELAY_MS } from './clients.js'
-import { findOverlap } from './recipes/locks.js'
+import { bySequence, findOverlap } from './recipes/locks.js'
 import type { Ensemble } from '../ensemble/ensemble.js'
 import { lockTimeoutsMsOf, longestLockTimeoutMsOf, PORTS } from '../ensemble/installation.js'
 import { recoveryLimitMs } from '../ensemble/promises.js'
@@ -190,14 +190,10 @@ export class Contenders {
 const nameOf = ({ sessionId }: Client): string => BigInt.asUintN(64, sessionId).toString(16)
 
 const NO_NODE = -1
-const SEQUENCE_DIGITS = 10
 
 /** Returns the number of nodes before the session's own, or `NO_NODE`. Returns undefined if the read fails. */
 const placeOf = async (client: Client): Promise<number | undefined> => {
   if (client.state !== 'connected') return undefined
-  const sequenceOf = (name: string): number => Number(name.slice(-SEQUENCE_DIGITS))
   const names = await client.children(PATH).catch((error: unknown) => (isError(error, 'NONODE') ? [] : undefined))
-  return names
-    ?.toSorted((one, other) => sequenceOf(one) - sequenceOf(other))
-    .findIndex((name) => name.startsWith(`${nameOf(client)}-`))
+  return names?.toSorted(bySequence).findIndex((name) => name.startsWith(`${nameOf(client)}-`))
 }

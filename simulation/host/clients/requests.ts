@@ -4,8 +4,7 @@ import type { Dial } from '../../../src/host/socket.js'
 import type { Request } from '../../../src/service/request.js'
 import { decodeClientRequest, encodeClientRequest } from '../../../src/wire/client.js'
 import { Writer } from '../../../src/wire/jute.js'
-
-const LENGTH_BYTES = 4
+import { framesOf, LENGTH_BYTES } from './frames.js'
 
 /** Returns a `dial` whose sockets send the result of `edit` in place of each request of a session. */
 export const editingRequests =
@@ -21,9 +20,8 @@ export const editingRequests =
 
 const editFrames = (frames: Buffer, edit: (request: Request) => Request): Uint8Array => {
   const writer = new Writer()
-  for (let start = 0, end = 0; start < frames.length; start = end) {
-    end = start + LENGTH_BYTES + frames.readInt32BE(start)
-    const decoded = decodeClientRequest(frames.subarray(start + LENGTH_BYTES, end))
+  for (const frame of framesOf(frames)) {
+    const decoded = decodeClientRequest(frame.subarray(LENGTH_BYTES))
     if (isLeft(decoded)) throw new Error('a client has written a frame that is no request')
     encodeClientRequest(writer, { ...decoded.right, request: edit(decoded.right.request) })
   }

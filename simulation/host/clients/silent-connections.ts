@@ -4,7 +4,6 @@ import type { ServerId } from '../../../src/core/configuration.js'
 import { ZERO } from '../../../src/core/zxid.js'
 import type { Packet } from '../../../src/server/packet.js'
 import { encodeHandshake } from '../../../src/wire/election.js'
-import { Writer } from '../../../src/wire/jute.js'
 import { encodePacket } from '../../../src/wire/quorum.js'
 import type { Network } from '../../../src/host/host.js'
 import { pick } from '../../world/random.js'
@@ -12,6 +11,7 @@ import type { Ensemble } from '../ensemble/ensemble.js'
 import { PORTS } from '../ensemble/installation.js'
 import type { Server } from '../ensemble/server.js'
 import { TcpSocket } from '../system/tcp-socket.js'
+import { bytesOf } from './frames.js'
 
 /** Exceeds the time to request a session, and the three ticks in which a peer must identify itself. */
 const LIMIT_MS = 11_000
@@ -23,19 +23,16 @@ const COMPLETE_LIMIT_MS = 1500
 const UNFINISHED = [Buffer.alloc(0), Buffer.alloc(3), Buffer.from('0000000100', 'hex')] as const
 const GARBAGE = Buffer.alloc(64, 0xfe)
 
-const bytesOf = (packet: Packet, self: ServerId): Uint8Array => {
-  const writer = new Writer()
-  encodePacket(writer, packet, { self, configurationText: '' })
-  return writer.written()
-}
+const packetBytes = (packet: Packet, self: ServerId): Uint8Array =>
+  bytesOf((writer) => encodePacket(writer, packet, { self, configurationText: '' }), packet)
 
 /** For each port, greetings that the server with this id must refuse, or answer and close. */
 const COMPLETE: Readonly<Record<string, (id: ServerId) => readonly Uint8Array[]>> = {
   // The length of a session request that is too large, a four-letter word, and telnet's interrupt.
   client: () => ['000f0000', '73727672', 'fff4fffd'].map((hex) => Buffer.from(hex, 'hex')),
   quorum: (id) => [
-    bytesOf({ type: 'ACK', zxid: ZERO }, id),
-    bytesOf({ type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch: 0, configurationVersion: ZERO }, id),
+    packetBytes({ type: 'ACK', zxid: ZERO }, id),
+    packetBytes({ type: 'FOLLOWERINFO', role: 'participant', acceptedEpoch: 0, configurationVersion: ZERO }, id),
   ],
   election: (id) => [encodeHandshake({ id, addresses: [`localhost:${PORTS.election}`] })],
 }

@@ -2,6 +2,7 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Links } from '../../world/network/links.js'
 import { makeLinks, MAX_DELAY_MS } from '../../world/network/links.js'
+import { countTo } from '../../world/options.js'
 import { syncLimitMsOf } from '../../world/timeouts.js'
 import type { EventLoop } from '../system/event-loop.js'
 import type { Installation, Membership } from './installation.js'
@@ -15,8 +16,6 @@ import type { HostSchedule } from '../schedule/schedule.js'
 import { STEADY_SLOW_SYNC_MS } from '../schedule/schedule.js'
 import type { HostPatch } from './server.js'
 import { Server } from './server.js'
-
-const countTo = (count: number): readonly ServerId[] => Array.from({ length: count }, (_, index) => index + 1)
 
 export class Ensemble {
   readonly loop: EventLoop

@@ -15,10 +15,7 @@ export const excuses = {
   repeatedImport: 'docs/data-directory.md',
   /** A server that has not stored the id yet accepts the data of any ensemble. */
   noHistoryId: 'docs/data-directory.md',
-  /**
-   * A server notices missing server lines only while it has its superblock, and cannot notice a changed address or
-   * setting.
-   */
+  /** A server notices missing server lines only with its superblock, and never a changed address or setting. */
   changedConfiguration: 'docs/data-directory.md',
   /**
    * If the line of one voter or the lines of observers disappear, and reconfiguration is disabled, the server assumes

@@ -186,6 +186,9 @@ const put = async ({ disk }: Machine, files: Readonly<Record<string, string>>): 
   for (const [path, text] of Object.entries(files)) disk.put(path, new TextEncoder().encode(text))
 }
 
+/** Returns the path of a data file in dataDir. */
+export const dataFile = (name: string): string => `${HOME}/${VERSION_DIRECTORY}/${name}`
+
 /** Returns whether the file is one of the server's data files, as opposed to its configuration. */
 export const isDataFile = (path: string): boolean =>
   dirname(path).endsWith(`/${VERSION_DIRECTORY}`) && !isKeptFile(path)

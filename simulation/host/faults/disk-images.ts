@@ -17,7 +17,10 @@ export class DiskImages {
 
   constructor(private readonly ensemble: Ensemble) {}
 
-  /** Saves what a power cut would leave of the server's disk. Returns false if it does nothing. */
+  /**
+   * Saves what a power cut would leave of the server's disk. Returns false instead if the server is damaged or was just
+   * reverted, or if the members have changed and have not all served since.
+   */
   save(server: Server): boolean {
     const { hooks, loop, membership, servedMembership } = this.ensemble
     if (!this.isIntactMember(server) || server.newerDisk !== undefined || servedMembership !== membership) return false

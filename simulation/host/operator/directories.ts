@@ -28,7 +28,7 @@ const directoryOf = async (machine: Machine, loop: EventLoop): Promise<SnapshotD
 export const contentOf = (disk: SimulatedDisk): string =>
   JSON.stringify(disk.paths().map((path) => [path, disk.read(path).toBase64()]))
 
-/** Without an ensemble id, a deleted superblock could pass for an import, but an empty one is always damage. */
+/** Empties the superblock, which is always damage. Without an ensemble id, a deleted one could pass for an import. */
 export const emptySuperblock = (disk: SimulatedDisk): void => disk.put(`${DATA}/${SUPERBLOCK}`, new Uint8Array(0))
 
 /** Replaces the superblock with a valid one of a later format. */

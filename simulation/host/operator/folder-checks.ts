@@ -17,7 +17,7 @@ import type { Workstation } from './workstation.js'
 
 const AUTHORITY = 'authority/certificate.pem'
 /** No command can write these files again. */
-const PRECIOUS = [AUTHORITY, 'authority/key.pem', 'clients/admin.password', 'source/admin.password'] as const
+const IRREPLACEABLE = [AUTHORITY, 'authority/key.pem', 'clients/admin.password', 'source/admin.password'] as const
 /** Every folder must keep the values that `zab init` has drawn. */
 const SECRETS = ['sessionSecrets', 'DigestAuthenticationProvider.superDigest'] as const
 const CLIENTS = ['admin', 'program'] as const
@@ -65,7 +65,7 @@ export class FolderChecks {
   adopt(workstation: Workstation): void {
     this.original = workstation.directory
     this.noteSource(workstation)
-    this.checkSurvival(workstation)
+    this.checkNothingLost(workstation)
     this.checkCurrent(workstation)
   }
 
@@ -91,10 +91,10 @@ export class FolderChecks {
     }
   }
 
-  /** Checks the directory after any command, even an interrupted one. */
-  checkSurvival(workstation: Workstation): void {
+  /** Checks that a command, even an interrupted one, has kept the irreplaceable files and the operator's source. */
+  checkNothingLost(workstation: Workstation): void {
     this.check(workstation, (directory) => [
-      ...PRECIOUS.flatMap((name) =>
+      ...IRREPLACEABLE.flatMap((name) =>
         unless(directory.has(name) && directory.get(name) === this.original.get(name), `${name} is lost`),
       ),
       ...[SETTINGS, TRUSTED].flatMap((name) =>
@@ -123,7 +123,7 @@ export class FolderChecks {
     ])
   }
 
-  /** The hosts of a restore found an ensemble, so the client files may list them before they have served. */
+  /** Records the hosts of a restore. They start a new ensemble, so client files may list them before they serve. */
   addFounders(hosts: readonly string[]): void {
     for (const host of hosts) this.laterFounders.add(host)
   }
@@ -207,7 +207,7 @@ export class FolderChecks {
     ]
   }
 
-  /** A client needs its certificate, and the address of every voter. It must get none of a removed server. */
+  /** Checks that a client has its certificate and the address of every voter, but none of a removed server. */
   private servesClient(directory: Directory, client: string): readonly string[] {
     const { members } = this.commits.latest
     const hosts = clientHostsIn(directory, client)
@@ -222,7 +222,7 @@ export class FolderChecks {
     ]
   }
 
-  /** A new host may be mistyped, so no client may get its address before it has served. */
+  /** Checks that the client files list no new host before it has served, because it may be mistyped. */
   private listsOnlyProven(directory: Directory): readonly string[] {
     const { commits, ensemble } = this
     const isProven = (id: ServerId): boolean =>

@@ -50,7 +50,10 @@ export const checkRequest = (ensemble: Ensemble, request: SentRequest): void => 
 export const isAt = (ensemble: Ensemble, { host, id }: Member, address: string): boolean =>
   host === address || ensemble.select([id]).some(({ machine }) => machine.node.ip === address)
 
-/** A silent voter may be healthy, so it has the protection of a ready one for as long as the leader counts it. */
+/**
+ * Checks that a voter which may be serving is removed only from more than three voters, of which all others are ready.
+ * A voter that does not respond may be serving for as long as the leader counts it.
+ */
 const checkRemoval = (ensemble: Ensemble, { leaving, live }: SentRequest): void => {
   const reportOf = (server: ServerId) => live.reports.find(({ id }) => id === server)
   const mayServe = (server: ServerId): boolean =>

@@ -108,7 +108,9 @@ export class MemberOperator {
   }
 
   /**
-   * Repeats `zab init --for-restore` until it has finished, and installs its folders beside the old data.
+   * Repeats `zab init --for-restore` until it has finished, makes the servers in its folders the members, and installs
+   * those folders beside the old data.
+   * @param pending the interruptions of that command
    * @param moved a member whose host the operator replaces with a new one
    */
   async prepareRestore(pending: Set<Interruption>, moved?: Server): Promise<void> {
@@ -127,7 +129,7 @@ export class MemberOperator {
       const outcome = await workstation.run('zab init --for-restore', pending, (host) =>
         this.procedures.prepareRestore(host, OUT, listed, () => Promise.resolve(undefined)),
       )
-      folders.checkSurvival(workstation)
+      folders.checkNothingLost(workstation)
       return outcome
     }
     let result = await init()
@@ -158,7 +160,7 @@ export class MemberOperator {
     })
   }
 
-  /** Until a refresh, the folders are those of a new ensemble, and must be able to found it. */
+  /** Checks that the folders cannot start a second ensemble. Before a refresh they still can, so it does nothing. */
   async installElsewhere(): Promise<void> {
     if (this.isRefreshed) await this.folders.checkSecondEnsemble(this.workstation)
   }
@@ -209,7 +211,7 @@ export class MemberOperator {
     for (const notice of this.waiting) notice(moment)
   }
 
-  /** Returns the memberships without any of the old voters. Damage must leave each of them a majority. */
+  /** Returns the memberships with and without each voter that a task removes. Each must keep an intact majority. */
   private remainders({ colleague, old }: MemberCommand): readonly Membership[] {
     const { observers, voters } = this.ensemble.membership
     const other = colleague?.task?.old

@@ -76,8 +76,8 @@ export class MemberRun {
         ),
       { onMoment: observeMoment, onReconfig: (request, reach) => this.send(request, reach) },
     )
-    folders.checkSurvival(workstation)
-    if (!hasColleague) this.checkRestraint(result !== undefined && isLeft(result), atExit ?? workstation.directory)
+    folders.checkNothingLost(workstation)
+    if (!hasColleague) this.checkOmissions(result !== undefined && isLeft(result), atExit ?? workstation.directory)
     if (result !== undefined && isRight(result)) this.checkSuccess(result.right)
     return result
   }
@@ -120,8 +120,8 @@ export class MemberRun {
     reach(MOMENT_OF_REQUEST[request.joining?.role ?? 'none'])
   }
 
-  /** Checks what the command must leave undone. A colleague's changes would count against it. */
-  private checkRestraint(isRefused: boolean, after: Directory): void {
+  /** Checks that a refused first step changes nothing, and that no host gets a second folder. */
+  private checkOmissions(isRefused: boolean, after: Directory): void {
     const { before, change, setting } = this
     const { commits, ensemble } = setting
     const isUnchanged = before.size === after.size && [...before].every(([name, text]) => after.get(name) === text)

@@ -70,7 +70,7 @@ export class Task {
         (host) => procedures.renewCertificates(host, OUT),
         { onMoment },
       )
-      folders.checkSurvival(workstation)
+      folders.checkNothingLost(workstation)
       if (result === undefined) continue
       if (isLeft(result)) ensemble.log.report('ZAB-FOLDERS', `zab init --renew refuses: ${result.left.message}`)
       folders.checkRenewed(workstation, before)

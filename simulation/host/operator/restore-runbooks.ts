@@ -19,7 +19,7 @@ import type { MemberOperator } from './member-operator.js'
 import { intervene, stop } from './operator.js'
 import {
   ELECTION_WAIT_MS,
-  expectSilence,
+  expectNoService,
   idsOf,
   installAll,
   majorityOf,
@@ -61,7 +61,7 @@ export const acceptLoss = async (task: Task): Promise<void> => {
     else emptySuperblock(victim.machine.disk)
   }
   await start(task, ensemble.members())
-  await expectSilence(task, server)
+  await expectNoService(task, server)
   await restoreAll(task, await saveSurvivingData(task, voters))
 }
 
@@ -132,7 +132,7 @@ const restoreHandWritten = async (task: Task, backup: SavedBackup): Promise<IdOp
     ensemble.members().filter((each) => performs(task, 'start', each) && !each.isRunning),
   )
   await workload.expectService(without(server, ensemble.members()))
-  if (server.hasForeignData) await expectSilence(task, server)
+  if (server.hasForeignData) await expectNoService(task, server)
   await rejoin(task, server)
   return idOptions
 }

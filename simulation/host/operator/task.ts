@@ -9,7 +9,6 @@ import type { DataCommands } from './data-commands.js'
 import type { MemberOperator } from './member-operator.js'
 import { stop } from './operator.js'
 
-/** One use of a runbook. */
 export interface Task extends Omit<Operation, 'kind' | 'runbook' | 'server'> {
   readonly ensemble: Ensemble
   /** The view of the clients' machine. */
@@ -46,7 +45,7 @@ export const start = async ({ ensemble, operations }: Task, servers: readonly Se
   for (const server of servers) server.start()
 }
 
-export const expectSilence = async ({ ensemble, workload }: Task, server: Server): Promise<void> => {
+export const expectNoService = async ({ ensemble, workload }: Task, server: Server): Promise<void> => {
   if (await workload.read(server, ELECTION_WAIT_MS))
     ensemble.log.report('NO-GUESS', `server ${server.id} serves, although it must wait for the operator`)
 }

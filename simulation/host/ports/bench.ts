@@ -3,8 +3,8 @@ import { type Limits, limits } from '../../../src/configuration/limits.js'
 import type { Network } from '../../../src/host/host.js'
 import type { Lookup, Socket } from '../../../src/host/socket.js'
 import type { ReasonCode } from '../../../src/server/reason.js'
-import { Writer } from '../../../src/wire/jute.js'
 import { pick, type Random } from '../../world/random.js'
+import { framesOf, LENGTH_BYTES } from '../clients/frames.js'
 import { Ensemble } from '../ensemble/ensemble.js'
 import { PORTS } from '../ensemble/installation.js'
 import type { Recorder } from '../ensemble/run-log.js'
@@ -48,12 +48,6 @@ export type Trial = (bench: Bench) => Promise<void>
 /** Trials by their promises, which continue the words "a server". */
 export type Trials = Readonly<Record<string, Trial>>
 
-export const bytesOf = <A>(encode: (writer: Writer, message: A) => void, message: A): Uint8Array => {
-  const writer = new Writer()
-  encode(writer, message)
-  return writer.written()
-}
-
 /** Returns the length prefix of a frame, followed by `bytes` zeros. */
 export const frameStart = (length: number, bytes = 0): Buffer => {
   const start = Buffer.alloc(4 + bytes)
@@ -84,14 +78,7 @@ export class Line {
 
   /** The complete frames of the input, without their prefixes. */
   get frames(): readonly Buffer[] {
-    const { input } = this
-    const frames: Buffer[] = []
-    for (let start = 4; start <= input.length;) {
-      const end = start + input.readUint32BE(start - 4)
-      if (end <= input.length) frames.push(input.subarray(start, end))
-      start = end + 4
-    }
-    return frames
+    return framesOf(this.input).map((frame) => frame.subarray(LENGTH_BYTES))
   }
 }
 
@@ -131,7 +118,7 @@ export class Bench {
     this.strangers = [stranger('first'), stranger('second'), stranger('third')]
   }
 
-  /** A lookup takes a thread from the disk. So a member's name has one at a time, and so have all slow names together. */
+  /** Checks that a name, and all slow names together, have one lookup at a time. Each takes a thread from the disk. */
   private watchLookups(lookup: Lookup): Lookup {
     const [running, slow] = [new Set<string>(), new Set<string>()]
     return async (name) => {
@@ -215,7 +202,7 @@ export class Bench {
   }
 
   /** Closes all connections of the trial, some of them with a reset. */
-  async hangUp(): Promise<void> {
+  async closeAll(): Promise<void> {
     for (const { socket } of this.lines.splice(0))
       if (this.random.below(2) === 0) socket.destroy()
       else this.strangers[0].reset(socket)

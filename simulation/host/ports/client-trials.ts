@@ -6,17 +6,8 @@ import type { Request } from '../../../src/service/request.js'
 import type { Reply } from '../../../src/service/response.js'
 import { decodeReply, encodeClientRequest, encodeConnectRequest } from '../../../src/wire/client.js'
 import { create } from '../clients/clients.js'
-import {
-  type Bench,
-  bytesOf,
-  frameStart,
-  inOrder,
-  type Line,
-  SLACK_BYTES,
-  TIGHT,
-  type Trials,
-  ZOO_LIMITS,
-} from './bench.js'
+import { bytesOf } from '../clients/frames.js'
+import { type Bench, frameStart, inOrder, type Line, SLACK_BYTES, TIGHT, type Trials, ZOO_LIMITS } from './bench.js'
 
 const MAX_REQUEST_BYTES = ZOO_LIMITS['jute.maxbuffer']
 const INPUT_BYTES = 1.5 * TIGHT.bufferUnitBytes

@@ -10,9 +10,9 @@ import type { Writer } from '../../../src/wire/jute.js'
 import { encodePacket } from '../../../src/wire/quorum.js'
 import { isSameValue } from '../../world/equality.js'
 import { pick, shuffle } from '../../world/random.js'
+import { bytesOf } from '../clients/frames.js'
 import type { Recorder } from '../ensemble/run-log.js'
 import type { EventLoop } from '../system/event-loop.js'
-import { bytesOf } from './bench.js'
 
 const LIMITS = { ...limitsFor(2 ** 30), unpacedBytes: 1024, sliceBytes: 900, transitBytes: 2048, backlogBytes: 100_000 }
 const CONTEXT = { self: 1, configurationText: '', limits: LIMITS }

@@ -16,19 +16,9 @@ import {
 } from '../../../src/wire/election.js'
 import { encodePacket } from '../../../src/wire/quorum.js'
 import { pick } from '../../world/random.js'
+import { bytesOf } from '../clients/frames.js'
 import { PORTS } from '../ensemble/installation.js'
-import {
-  ABSENT,
-  type Bench,
-  bytesOf,
-  DOMAIN,
-  frameStart,
-  inOrder,
-  type Line,
-  SLACK_BYTES,
-  TIGHT,
-  type Trials,
-} from './bench.js'
+import { ABSENT, type Bench, DOMAIN, frameStart, inOrder, type Line, SLACK_BYTES, TIGHT, type Trials } from './bench.js'
 
 /** No configuration lists this id, or a higher one. */
 const UNLISTED = 11

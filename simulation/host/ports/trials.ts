@@ -29,7 +29,7 @@ export const tryPorts = async (bench: Bench, trials = TRIALS): Promise<void> => 
   for (const [promise, trial] of shuffle(bench.random, Object.entries(trials))) {
     bench.begin(promise)
     await trial(bench)
-    await bench.hangUp()
+    await bench.closeAll()
     const { clientQueues, connectionCount } = leader.view?.() ?? {}
     bench.require(joinedAtMs() === firstJoinMs, 'the follower loses its connection')
     bench.require(connectionCount === 1, `it counts ${connectionCount} connections afterwards`)
@@ -50,7 +50,7 @@ const start = async (bench: Bench): Promise<void> => {
   await bench.settle()
 }
 
-/** A server that loads holds a word and a vote. It turns a client and a learner away, because they have other servers. */
+/** Checks that a loading server holds a four-letter word and a vote, but turns a client and a learner away. */
 const visitWhileLoading = async (bench: Bench, server: Server): Promise<void> => {
   const { machine } = server
   const { syncMs } = machine
@@ -72,5 +72,5 @@ const visitWhileLoading = async (bench: Bench, server: Server): Promise<void> =>
   machine.syncMs = syncMs
   await bench.await(() => word.input.toString() === 'imok', 'a word gets no response', START_MS)
   await bench.requireClosed([word, vote], [], 'after it has loaded')
-  await bench.hangUp()
+  await bench.closeAll()
 }

@@ -65,7 +65,7 @@ const requireVerdict = async (bench: Bench, path: Path): Promise<void> => {
   bench.require(verdict() === path.state, `the path to a member that ${path.what} is ${verdict()}`)
   node.name = name
   for (const close of ports) close?.()
-  await bench.hangUp()
+  await bench.closeAll()
 }
 
 export const WAITING_TRIALS: Trials = {

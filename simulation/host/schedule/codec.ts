@@ -24,7 +24,7 @@ import {
 } from './schedule.js'
 
 const { cut, isolate, partition, slowLink, heal, reset, pause, slowDisk, failDisk, repair } = serverFaultFields
-export const sharedFields = { cut, isolate, partition, slowLink, heal, reset, pause, slowDisk, failDisk, repair }
+const sharedFields = { cut, isolate, partition, slowLink, heal, reset, pause, slowDisk, failDisk, repair }
 
 const MAX_SERVERS = 31
 export const number = wholeNumber(0, MAX_NUMBER)

@@ -232,8 +232,9 @@ export interface Colleague {
 }
 
 /**
- * `issue` has written a folder, and `exit` has printed the result. The others after `start` are steps of `zab member`, and
- * a step with a request is sending it.
+ * The points in an operator's command at which a fault can strike. At `issue` it has written a folder, and at `exit` it
+ * has printed its result. The capitalized ones are steps of `zab member`, at which it is sending the step's request, if
+ * any.
  */
 export const MOMENTS = ['start', 'issue', 'Enlist', 'Await', 'Promote', 'Remove', 'Done', 'exit'] as const
 

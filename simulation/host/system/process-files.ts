@@ -270,14 +270,14 @@ export class ProcessFiles implements Files {
     await new Promise(() => undefined)
   }
 
-  /** Without the lock, a second server could be using the data files. */
+  /** Reports a change to a data file without the lock of its directory, because a second server could be using it. */
   private checkLock(operation: string, path: string): void {
     const [directory = '', name] = path.split(`/${VERSION_DIRECTORY}/`)
     if (name !== undefined && this.device.locks.get(directory) !== this.process)
       this.device.onMisuse(`calls ${operation} on ${path} without the lock of ${directory}`)
   }
 
-  /** On a full disk, only some changes to metadata need a new block. */
+  /** Draws whether a change to metadata fails on a full disk. Only some need a new block. */
   private lacksSpace(path: string): boolean {
     return this.errorOn(path) === 'ENOSPC' && this.loop.random.below(2) === 0
   }

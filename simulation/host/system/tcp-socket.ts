@@ -132,7 +132,7 @@ export class TcpSocket extends Duplex {
     })
   }
 
-  /** Node asks the kernel at the first use, and the kernel knows the peer only while the connection lasts. */
+  /** Returns the peer's address as Node does: it is known only if it was first read while the connection was open. */
   private peerName(): typeof this.remote {
     const { remote } = this
     if (remote !== undefined && !this.destroyed && this.failure === undefined) remote.isCached = true

@@ -2,6 +2,7 @@
 import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { zooCfgOf } from '../../host/ensemble/installation.js'
+import { countTo } from '../../world/options.js'
 import { objects } from '../combinators.js'
 import type { Enabled } from './swarm.js'
 import type { Setup } from './setups.js'
@@ -64,5 +65,3 @@ export const absences = (rounds: readonly Cast[]): fc.Arbitrary<readonly (readon
     })
   })
 }
-
-export const countTo = (count: number): readonly ServerId[] => Array.from({ length: count }, (_, index) => index + 1)

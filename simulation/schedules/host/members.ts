@@ -11,8 +11,9 @@ import type {
   Moment,
 } from '../../host/schedule/schedule.js'
 import { EDITS, GENERATED_RUNBOOKS, MOMENTS } from '../../host/schedule/schedule.js'
+import { countTo } from '../../world/options.js'
 import { between, merged, objects, weighted } from '../combinators.js'
-import { type Cast, countTo, minorityOf } from './cast.js'
+import { type Cast, minorityOf } from './cast.js'
 import { all, either, type HostSteps, load, sometimes, stop, syncs, wait, write } from './steps.js'
 import { restoreTrouble } from './runbook.js'
 import { lastFaults, liveFaults } from './live-faults.js'
@@ -121,7 +122,7 @@ const memberChange = (plan: Plan): fc.Arbitrary<MemberCommand> => {
   return weighted([3, fc.constantFrom(...voters).chain(replacement)], [5, plain], [2, merged(plain, lost)])
 }
 
-/** A command has about five effects per file. A short delay leaves a request in flight. */
+/** Generates an interruption. A command has about five effects per file, and a delay leaves a request in flight. */
 const interruptionAfter = (...moments: readonly Moment[]): fc.Arbitrary<Interruption> =>
   fc.constantFrom(...moments).chain((after): fc.Arbitrary<Interruption> => {
     if (after === 'exit') return fc.constant({ after, isPowerCut: true })
@@ -145,7 +146,7 @@ export const withInitInterruptions = (setup: Setup): fc.Arbitrary<Setup> =>
     ? weighted([1, fc.constant(setup)], [3, objects(setup, { initInterruptions: interruptionsAfter(...STEPLESS) })])
     : fc.constant(setup)
 
-const habits = merged(
+const delaysAndInterruptions = merged(
   fc.constantFrom({}, { installMs: 700 }, { installMs: 4000 }),
   weighted([1, fc.constant({})], [3, objects({}, { interruptions: interruptionsAfter('start', ...MOMENTS) })]),
 )
@@ -156,13 +157,13 @@ const upkeep: fc.Arbitrary<MemberTask> = objects(
   { action: fc.constantFrom('renew', 'renew', 'refresh'), interruptions: interruptionsAfter(...STEPLESS) },
 )
 
-/** Most colleagues start at once, because two commands then draw their ids and send their requests together. */
+/** Generates a second operator. Most start at once, so that two commands draw ids and send requests together. */
 const colleagues = (plan: Plan): fc.Arbitrary<Colleague> =>
   merged(
     weighted<Colleague>(
       [1, fc.constant({})],
       [1, objects({}, { task: upkeep })],
-      [4, objects({}, { task: merged(anyTask(plan), habits) })],
+      [4, objects({}, { task: merged(anyTask(plan), delaysAndInterruptions) })],
     ),
     merged(
       fc.constantFrom({}, { hasCopy: true } as const),
@@ -170,7 +171,7 @@ const colleagues = (plan: Plan): fc.Arbitrary<Colleague> =>
     ),
   )
 
-/** Several edits often meet in one folder, because an ensemble has few. */
+/** Generates up to six edits, half of the time. Several often meet in one folder, because an ensemble has few. */
 const editsBefore = ({ observers, voters }: Plan): fc.Arbitrary<Pick<MemberCommand, 'edits'>> => {
   const edit: fc.Arbitrary<Edit> = merged(
     objects({}, { kind: fc.constantFrom(...EDITS), server: fc.constantFrom(...voters, ...observers) }),
@@ -181,10 +182,11 @@ const editsBefore = ({ observers, voters }: Plan): fc.Arbitrary<Pick<MemberComma
 
 const circumstances = (plan: Plan): fc.Arbitrary<Omit<MemberCommand, 'action' | 'kind'>> =>
   merged(
-    merged(merged(habits, editsBefore(plan)), fc.constantFrom({}, { keepsOld: true } as const)),
+    merged(merged(delaysAndInterruptions, editsBefore(plan)), fc.constantFrom({}, { keepsOld: true } as const)),
     weighted([3, fc.constant({})], [2, objects({}, { colleague: colleagues(plan) })]),
   )
 
+/** Returns the members that a task should leave. A removal that would leave fewer than three voters adds one. */
 const planAfter = (plan: Plan, { action, host, interruptions = [], old, slip }: MemberTask): Plan => {
   if (action === 'renew' || action === 'refresh') return plan
   const [voters, observers] = [plan.voters.filter((id) => id !== old), plan.observers.filter((id) => id !== old)]

@@ -2,8 +2,9 @@
 import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { HostCommand } from '../../host/schedule/schedule.js'
+import { countTo } from '../../world/options.js'
 import { weighted } from '../combinators.js'
-import { type Cast, countTo, minorityOf } from './cast.js'
+import { type Cast, minorityOf } from './cast.js'
 import { all, either, type HostSteps, load, sometimes, stop, wait, write } from './steps.js'
 
 /** A voter records a commit within a second, reports it within another, and the others store it within a third. */

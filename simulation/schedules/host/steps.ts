@@ -16,7 +16,7 @@ export const sometimes = (percent: number, ...steps: readonly HostSteps[]) =>
   weighted([percent, all(steps)], [100 - percent, all([])])
 export const wait = (...choices: readonly number[]) => objects({ kind: 'advance' }, { ms: fc.constantFrom(...choices) })
 
-/** Most writes are small beside the first one, so that a DIFF from disk is smaller than a snapshot. */
+/** A large first write. Later ones are small beside it, so that a DIFF from disk is smaller than a snapshot. */
 export const firstWrite = sometimes(85, { kind: 'write', count: 12, bytes: 2000 })
 export const sizes = {
   count: fc.constantFrom(1, 3, 8, 16),

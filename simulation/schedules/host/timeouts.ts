@@ -3,15 +3,16 @@ import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { firstTimeoutsOf } from '../../host/ensemble/installation.js'
 import type { HostCommand } from '../../host/schedule/schedule.js'
+import { countTo } from '../../world/options.js'
 import type { Timeouts } from '../../world/timeouts.js'
 import { objects } from '../combinators.js'
 import { timeoutsBeside } from '../timeouts.js'
-import { type Cast, countTo } from './cast.js'
+import { type Cast } from './cast.js'
 import { isolation, longMsOf } from './live-faults.js'
 import type { Setup } from './setups.js'
 import { all, either, type HostSteps, sometimes, stop, wait } from './steps.js'
 
-/** The final phase allows for these. Its large writes need the long initLimit. */
+/** Generates timeouts with which the final phase can pass. Its large writes need the long initLimit. */
 const candidatesFor = ({ final }: Setup): fc.Arbitrary<Timeouts> =>
   objects(
     {},
@@ -22,7 +23,7 @@ const candidatesFor = ({ final }: Setup): fc.Arbitrary<Timeouts> =>
     },
   )
 
-/** Restarts the members one at a time. A holder's server then loses contact, or the others restart beside it. */
+/** Restarts the members one at a time. One then often loses contact, and the others may restart meanwhile. */
 const rollingChange = (cast: Cast, edit: (server: ServerId) => HostSteps): HostSteps => {
   const members = countTo(cast.voters + cast.observers)
   const restart = (group: readonly ServerId[]): HostSteps => [

@@ -1,10 +1,4 @@
-/**
- * Workloads for leader changes.
- *
- * An *episode* returns a sequence of commands for randomly chosen servers. Nested arrays only group the commands.
- * `wait` takes a time or a range in milliseconds, and `slowDisk` a slowdown factor. A `cut` link holds back quorum
- * messages until `heal`.
- */
+/** Workloads for leader changes. ../episodes.ts defines their steps. */
 import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { serversOf } from '../../world/options.js'
@@ -100,7 +94,10 @@ export const unusedPromisesInDiscovery = withKnownLeader((all) => [
   [restart(all.server), wait(500), slowDisk(all.third, 1), flush(all.third), wait(1000)],
 ])
 
-/** Like `unusedPromises`, but the server with the slow disk may be the leader, which then loses its own promise. */
+/**
+ * Two servers crash repeatedly, while the slow disk of one loses its promises. Unlike in `unusedPromises`, no leader is
+ * fixed beforehand, so that one may be the leader.
+ */
 export const lostPromises: Episode = (all) => [
   [wait(1000), promiseTwoEpochs(all), restart(all.other), restart(all.third), wait(1000)],
   [restart(all.server), wait(1000)],
@@ -156,8 +153,8 @@ export const longLife: Workload = (options, length) =>
   })
 
 /**
- * The elected server fails to lead, so its followers must time out and pass it over (LIVE-2, ELEC-15). The highest id wins
- * an election between equal histories.
+ * The elected server fails to lead, so its followers must time out and exclude it (LIVE-2, ELEC-15). The highest id
+ * wins an election between equal histories.
  */
 export const failedLeaders = episodes(({ lastVoter: leader }) => {
   const followers = [Math.max(1, leader - 1), Math.max(1, leader - 2)]

@@ -26,11 +26,18 @@ const read = (client: number): Command => request(client, { op: 'getChildren', p
 const syncAndRead = (client: number): Steps => [request(client, { op: 'sync' }), read(client)]
 
 /**
- * Takes a lock through the seat, with a session that begins there. A leader keeps an inherited session for a while
+ * Takes a lock through `lockServer`, with a session that begins there. A leader keeps an inherited session for a while
  * anyway, and a non-member resumes no session of another server.
  */
-const lock = ({ client, server }: Setting, seat: ServerId): Steps => [
-  [move(client, server), wait(150), request(client, { op: 'closeSession' }), wait(20), move(client, seat), wait(150)],
+const lock = ({ client, server }: Setting, lockServer: ServerId): Steps => [
+  [
+    move(client, server),
+    wait(150),
+    request(client, { op: 'closeSession' }),
+    wait(20),
+    move(client, lockServer),
+    wait(150),
+  ],
   [request(client, { op: 'createEphemeral', path: `/lock${client}`, value: 0 }), append(client), wait(30, 300)],
 ]
 
@@ -54,14 +61,14 @@ const depose = ({ options, server }: Setting): Steps => {
 }
 
 /** Picks the leader, or the server with the highest id, which is no voter if the world has such servers. */
-const onLeadersSide = ({ options, server }: Setting, stepsAt: (seat: ServerId) => Steps): Steps =>
+const onLeadersSide = ({ options, server }: Setting, stepsAt: (lockServer: ServerId) => Steps): Steps =>
   either(stepsAt(server), stepsAt(serversOf(options).length))
 
 /** A client syncs and reads beside a deposed leader, while another client writes through its successor. */
 const syncBesideDeposedLeader = (setting: Setting): Steps => {
   const { client, options, other, otherClient } = setting
   return [
-    onLeadersSide(setting, (seat) => lock(setting, seat)),
+    onLeadersSide(setting, (lockServer) => lock(setting, lockServer)),
     isReconfigurable(options) ? maybe(reconfigure(setting), wait(1, 10)) : [],
     [depose(setting), move(otherClient, other), wait(110)],
     repeat(3, append(otherClient), wait(20, 40), syncAndRead(client)),
@@ -76,7 +83,13 @@ const resumeBesideDeposedLeader = (setting: Setting): Steps => {
   return [
     [moveClient(client, setting.server), depose(setting), setDisks(100)],
     [move(client, other), append(client), wait(110)],
-    [onLeadersSide(setting, (seat) => move(client, seat)), read(client), wait(300), setDisks(1), recover(setting)],
+    [
+      onLeadersSide(setting, (lockServer) => move(client, lockServer)),
+      read(client),
+      wait(300),
+      setDisks(1),
+      recover(setting),
+    ],
   ]
 }
 
@@ -84,7 +97,7 @@ const resumeBesideDeposedLeader = (setting: Setting): Steps => {
 const restartBesideDeposedLeader = (setting: Setting): Steps => {
   const followers = votersOf(setting.options).filter((id) => id !== setting.server)
   return [
-    onLeadersSide(setting, (seat) => lock(setting, seat)),
+    onLeadersSide(setting, (lockServer) => lock(setting, lockServer)),
     [{ kind: 'partition', group: followers }, followers.map((id) => crash(id)), followers.map(restart)],
     // A second epoch begins before the leases of the first have lapsed.
     maybe(

@@ -14,9 +14,7 @@ const change = (client: number, members: Partial<Reconfiguration>): Command => (
   ...{ kind: 'reconfigure', client, voters: [], observers: [], leaving: [] },
   ...members,
 })
-/** Requests the addition of a voter. */
 export const addVoter = (client: number, server: ServerId): Command => change(client, { voters: [server] })
-/** Requests the removal of a member. */
 export const removeServer = (client: number, server: ServerId): Command => change(client, { leaving: [server] })
 
 /** A new voter joins and an old server then leaves, with requests in between. */

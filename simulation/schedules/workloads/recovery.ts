@@ -1,10 +1,4 @@
-/**
- * Workloads in which servers fall behind, lose data and synchronize with the leader.
- *
- * An *episode* returns a sequence of commands for randomly chosen servers. Nested arrays only group the commands.
- * `wait` takes a time or a range in milliseconds, and `slowDisk` a slowdown factor. A `cut` link holds back quorum
- * messages until `heal`.
- */
+/** Workloads in which servers fall behind, lose data and synchronize. ../episodes.ts defines their steps. */
 import * as fc from 'fast-check'
 import type { ServerId } from '../../../src/core/configuration.js'
 import { votersOf } from '../../world/options.js'

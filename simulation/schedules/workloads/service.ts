@@ -2,8 +2,7 @@
  * The workload for worlds with a service profile. Raw clients exercise session and node lifetimes, limits, ACLs, quotas
  * and watches.
  *
- * A *raw client* sends protocol requests directly, and its *slot* is its index. An *episode* generates a short sequence
- * of commands, in which nested arrays run in order.
+ * The *slot* of a raw client is its index.
  */
 import * as fc from 'fast-check'
 import { ANYONE, permission } from '../../../src/service/acl.js'
@@ -267,10 +266,7 @@ const lateReturns: Episode = ({ server, other, third }) => {
   ]
 }
 
-/**
- * Injects one of four server faults. `anything` sends random requests, and `reapable` changes TTL nodes and containers.
- * Times are in milliseconds.
- */
+/** Crashes, pauses, slows down or isolates a server, mostly while clients keep working. */
 const outage: Episode = ({ server, other }) =>
   either(
     [crash(server), anything, wait(500), restart(server), wait(500)],
@@ -329,8 +325,8 @@ const serviceEpisodes = episodes(
 )
 
 /**
- * Creates a small tree. Every run tries the logins and the rules of access, validation and quotas, which take few steps. It then runs episodes before and after a few random faults. Finally, clients
- * move to lagging servers.
+ * Creates a small tree. Every run tries the logins and the rules of access, validation and quotas, which take few
+ * steps. It then runs episodes before and after a few random faults. Finally, clients move to lagging servers.
  */
 export const service: Workload = (options, length) =>
   sequence([

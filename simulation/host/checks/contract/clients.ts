@@ -7,12 +7,12 @@ import type { ServerEffect } from '../../../../src/server/effect.js'
 import type { ConnectionId } from '../../../../src/server/event.js'
 import { encodeClientMessage, encodeConnectRequest } from '../../../../src/wire/client.js'
 import { Writer } from '../../../../src/wire/jute.js'
+import { LENGTH_BYTES } from '../../clients/frames.js'
 import { PORTS, zooCfgOf } from '../../ensemble/installation.js'
 import type { HostHooks, HostStep } from '../../ensemble/observe.js'
 import type { TcpSocket } from '../../system/tcp-socket.js'
 import { type Context, isBacklogFull, limitsOf } from './context.js'
 
-const LENGTH_BYTES = 4
 const DEFAULT_MAX_CLIENTS = 60
 /** Back-pressure delays neither a ping nor a login. */
 const URGENT: readonly string[] = ['ping', 'auth', 'sasl']
@@ -58,7 +58,7 @@ export class ClientCheck implements HostHooks {
     })
   }
 
-  /** A server must refuse a client exactly when its open sockets have reached a limit, in total or from that address. */
+  /** Checks that a client is refused exactly when the open sockets have reached a limit, in total or per address. */
   private checkLimit({ destroyed: isRefused, remoteAddress }: TcpSocket): void {
     const { report } = this.context
     const { maxClientCnxns = DEFAULT_MAX_CLIENTS, maxCnxns } = this.zooCfg
@@ -130,7 +130,7 @@ export class ClientCheck implements HostHooks {
       )
   }
 
-  /** A server must write all messages before it closes a connection, unless the client has left or does not read. */
+  /** Checks that a closed connection has got all its messages, unless the client has left or does not read. */
   private checkOutput(id: ConnectionId, { sentBytes, socket, state }: Client): void {
     const isUndisturbed = state !== 'unknown' && !socket.hasEnded && socket.peer?.bytesRead === socket.bytesWritten
     if (isUndisturbed && socket.bytesWritten !== sentBytes)

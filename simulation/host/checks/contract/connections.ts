@@ -1,6 +1,6 @@
 /**
- * Checks the quorum connections of one process (rules 4, 5 and 7). The simulated sockets show which two ends belong
- * together, and which end has closed first.
+ * Checks the quorum connections of one process (HOST-4, HOST-5, HOST-7). The simulated sockets show which two ends
+ * belong together, and which end has closed first.
  */
 import type { Limits } from '../../../../src/configuration/limits.js'
 import type { ServerId } from '../../../../src/core/configuration.js'
@@ -116,7 +116,7 @@ export class ConnectionCheck implements HostHooks {
     this.links[side].delete(from)
   }
 
-  /** The theorem allows any loss. But a shell that closes a connection, other than for a new one, causes a retry. */
+  /** Checks that the shell closes a connection only for a new one. Otherwise it is safe, but causes a retry. */
   private checkClosing(from: ServerId, side: ConnectionSide): void {
     const { ensemble, server } = this.context
     const link = this.links[side].get(from)
@@ -130,7 +130,7 @@ export class ConnectionCheck implements HostHooks {
     this.close(from, side)
   }
 
-  /** Each report extends a timeout, so a transfer that has stalled must cause none. */
+  /** Checks that the shell reports progress at most once per `progressBytes`, because each report extends a timeout. */
   private checkProgress(from: ServerId, side: ConnectionSide): void {
     const link = this.links[side].get(from)
     if (link === undefined) return
@@ -139,7 +139,7 @@ export class ConnectionCheck implements HostHooks {
       this.context.report('LIVE-3', `reports progress with server ${from} ${link.progress} times, after ${bytes} bytes`)
   }
 
-  /** Each report extends a timeout or drops a learner, so a packet must really have waited for that long (BCAST-8). */
+  /** Checks that a packet has really waited as long as the shell reports, because that can drop a learner (BCAST-8). */
   private checkDelay({ config }: HostStep, to: ServerId, waitedMs: number): void {
     const { ensemble, report } = this.context
     const link = this.links.learner.get(to)
@@ -151,6 +151,7 @@ export class ConnectionCheck implements HostHooks {
       report('BCAST-8', `reports without cause that a packet for server ${to} has waited for ${waitedMs} ms`)
   }
 
+  /** Records packets as in flight, so that the receiver's checker can compare them with what arrives. */
   private send(link: Link | undefined, packets: readonly Packet[]): void {
     const { nowMs } = this.context.ensemble.loop
     for (const packet of packets) if (!this.sentAtMs.has(packet)) this.sentAtMs.set(packet, nowMs)
@@ -167,6 +168,7 @@ export class ConnectionCheck implements HostHooks {
       ])
   }
 
+  /** Checks that a packet is the next one that its sender has in flight, apart from those that it may overtake. */
   private receive({ before, core }: HostStep, event: Extract<ServerEvent, { readonly kind: 'Received' }>): void {
     const { from, side, packet } = event
     const { ensemble, report } = this.context

@@ -1,7 +1,8 @@
 /**
- * Checks that each whole server is a host of the theorem. proofs/source/Ensemble/Statement.lean assumes eight rules.
- * HOST-1 to HOST-8 check each of them at the moment when a server could break it. Further checks cover leases,
- * the fence, old disks, files, timers, clients and the ids in messages. spec/clauses/invariants.md describes all checks of this folder.
+ * Checks the eight rules that the safety proof assumes of the code around the core
+ * (proofs/source/Ensemble/Statement.lean). HOST-1 to HOST-8 check each of them at the moment when a server could break
+ * it. Further checks cover leases, the fence, old disks, files, timers, clients and the ids in messages.
+ * spec/clauses/invariants.md describes all checks of this folder.
  */
 import type { ServerId } from '../../../../src/core/configuration.js'
 import type { Ensemble } from '../../ensemble/ensemble.js'
@@ -26,7 +27,6 @@ import { StorageCheck } from './storage.js'
 import { SurvivorCheck } from './survivors.js'
 import { TimerCheck } from './timers.js'
 
-/** Returns the hooks that check all servers of an ensemble. */
 export const checkContract = (ensemble: Ensemble): HostHooks => {
   const logs = new Logs()
   const copies = new Copies(ensemble.schedule.seed)

@@ -66,19 +66,19 @@ export class Copies {
     if (what.startsWith('writes to log.') && isPredictable(context)) this.sampleAppend(context, what)
   }
 
-  /** An append can tear in many ways, so its chance decreases only slowly. Late copies cost most, as logs grow. */
+  /** Sometimes recovers a copy with a torn append. The chance falls only slowly, because appends tear in many ways. */
   private sampleAppend(context: Context, moment: string): void {
     const { random } = this
-    const isAnyCut = random.below(APPENDS_PER_COPY) === 0
-    if (!isAnyCut && (context.ensemble.schedule.tearsSectors !== true || random.below(3) > 0)) return
+    const isAnyCrash = random.below(APPENDS_PER_COPY) === 0
+    if (!isAnyCrash && (context.ensemble.schedule.tearsSectors !== true || random.below(3) > 0)) return
     if (random.below(1 + (this.appendCopies >> 3)) > 0) return
     this.appendCopies += 1
-    const cut = isAnyCut ? pick<Cut>(random, ['writes', 'sectors', 'sectors', 'failure', 'failure']) : 'sectors'
+    const cut = isAnyCrash ? pick<Crash>(random, ['writes', 'sectors', 'sectors', 'failure', 'failure']) : 'sectors'
     this.recover(context, moment, cut)
   }
 
   /** Tests the first moment of each kind, and ever fewer of the later ones, so that no rare step goes untested. */
-  private sample(context: Context, kind: string, moment: string, cuts: readonly [Cut, ...Cut[]]): void {
+  private sample(context: Context, kind: string, moment: string, cuts: readonly [Crash, ...Crash[]]): void {
     if (!isPredictable(context)) return
     const earlier = this.counts.get(kind) ?? 0
     this.counts.set(kind, earlier + 1)
@@ -88,11 +88,11 @@ export class Copies {
   }
 
   /** Copies the disk now, and checks the copy in the background. */
-  private recover(context: Context, moment: string, cut: Cut): void {
+  private recover(context: Context, moment: string, cut: Crash): void {
     const { ensemble, promised, server } = context
     const { copyPercent } = ensemble.schedule
     if (copyPercent !== undefined && this.random.below(100) >= copyPercent) return
-    const disk = CUTS[cut](server.machine.disk, this.random.below(2 ** 32))
+    const disk = CRASHES[cut](server.machine.disk, this.random.below(2 ** 32))
     const copy: Copy = {
       disk,
       promised,
@@ -190,8 +190,8 @@ export class Copies {
   }
 }
 
-/** The ways to stop a copy. */
-const CUTS = {
+/** The ways in which a copy can crash. `writes` keeps some unsynced writes, and `sectors` some sectors of them. */
+const CRASHES = {
   kill: (disk) => disk.copy(),
   failure: (disk) => {
     const copy = disk.copy()
@@ -204,14 +204,14 @@ const CUTS = {
   sectors: (disk, seed) => disk.restart(keepSectors(seed)),
 } satisfies Record<string, (disk: SimulatedDisk, seed: number) => SimulatedDisk>
 
-type Cut = keyof typeof CUTS
+type Crash = keyof typeof CRASHES
 
-/** After these cuts, the machine keeps running. Recovery sees unsynced changes, and must make them durable (RECV-12). */
-const EXITS: Partial<Readonly<Record<Cut, string>>> = { kill: 'a kill', failure: 'a failed fsync and an exit' }
+/** These crashes spare the machine. Recovery sees unsynced changes, and must make them durable (RECV-12). */
+const EXITS: Partial<Readonly<Record<Crash, string>>> = { kill: 'a kill', failure: 'a failed fsync and an exit' }
 
 const DAMAGES = ['flip', 'flip', 'flip', 'zero', 'shorten', 'shorten', 'empty', 'delete', 'spoil'] as const
 
-/** After damage or an import, only the next start shows what the disk holds. */
+/** Returns whether `promised` describes the disk. After damage or an import, only the next start shows it. */
 const isPredictable = (context: Context): boolean =>
   !isTampered(context) && !context.server.needsOperator && !context.server.isImported
 

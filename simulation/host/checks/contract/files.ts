@@ -21,8 +21,7 @@ const MAX_REWRITES = 2
 /** Measuring the files after each append would slow the run down. */
 const APPENDS_PER_MEASUREMENT = 8
 
-/** The record of one process. */
-interface Life {
+interface ProcessRecord {
   /** The latest snapshot that the process has loaded, installed or requested. After damage, it is unknown. */
   snapshot: Zxid | undefined
   /** The number of damages at the start, while the reported sizes are exact. A truncation or a SNAP outdates them. */
@@ -33,7 +32,7 @@ interface Life {
 }
 
 export class FileCheck implements HostHooks {
-  private life: Life | undefined
+  private current: ProcessRecord | undefined
   private readonly zooCfg: Readonly<Record<string, string>>
 
   constructor(private readonly context: Context) {
@@ -43,22 +42,22 @@ export class FileCheck implements HostHooks {
   beforeEffects(step: HostStep): void {
     const { event } = step
     if (event.kind === 'Started') return this.start(event.durable.loss?.kind === 'Unknown')
-    const { life } = this
-    if (life === undefined || this.context.server.isStopping) return
-    this.checkSnapshot(life, step)
-    if (event.kind === 'Persisted' && (life.appends += 1) % APPENDS_PER_MEASUREMENT === 0) this.checkSizes(life)
+    const { current } = this
+    if (current === undefined || this.context.server.isStopping) return
+    this.checkSnapshot(current, step)
+    if (event.kind === 'Persisted' && (current.appends += 1) % APPENDS_PER_MEASUREMENT === 0) this.checkSizes(current)
   }
 
   beforeEffect(_: number, effect: ServerEffect): void {
-    const { life } = this
-    if (life === undefined || effect.kind !== 'Persist') return
-    life.replaced.clear()
-    if (effect.durable.kind === 'Truncate' || effect.durable.kind === 'Snapshot') life.measuredDamages = undefined
+    const { current } = this
+    if (current === undefined || effect.kind !== 'Persist') return
+    current.replaced.clear()
+    if (effect.durable.kind === 'Truncate' || effect.durable.kind === 'Snapshot') current.measuredDamages = undefined
   }
 
   /** Call when the process has ended. */
   stopped(): void {
-    this.life = undefined
+    this.current = undefined
   }
 
   /** Call after each line of the server's log. */
@@ -73,11 +72,11 @@ export class FileCheck implements HostHooks {
 
   /** Call when a file has got its name. A server without faults has no reason to keep writing the same content. */
   renamed(path: string): void {
-    const { context, life } = this
-    if (life === undefined || this.hasFaults) return
-    const [earlier, content] = [life.replaced.get(path), context.server.machine.disk.read(path)]
+    const { context, current } = this
+    if (current === undefined || this.hasFaults) return
+    const [earlier, content] = [current.replaced.get(path), context.server.machine.disk.read(path)]
     const repetitions = earlier !== undefined && isSameValue(earlier.content, content) ? earlier.repetitions + 1 : 0
-    life.replaced.set(path, { content, repetitions })
+    current.replaced.set(path, { content, repetitions })
     if (repetitions > MAX_REWRITES) context.report('DISK-USE', `keeps rewriting ${basename(path)} without a change`)
   }
 
@@ -94,12 +93,12 @@ export class FileCheck implements HostHooks {
     return Number(this.zooCfg[key] ?? DEFAULTS[key])
   }
 
-  /** A server whose lives are shorter than the interval of its purges relies on the purge at its start. */
+  /** Begins a record, and checks the purge at the start. A server that restarts often never reaches another one. */
   private start(hasLoss: boolean): void {
     const { report, server } = this.context
     const { snapshots } = historyFilesOf(server.machine)
     const isIntact = !hasLoss && !this.hasFaults
-    this.life = {
+    this.current = {
       snapshot: isIntact ? snapshots.at(-1)?.zxid : undefined,
       measuredDamages: isIntact ? server.damages.total : undefined,
       appends: 0,
@@ -109,14 +108,14 @@ export class FileCheck implements HostHooks {
       report('DISK-USE', `keeps ${snapshots.length} snapshots after the purge at its start`)
   }
 
-  /** A server takes a snapshot after half to all of `snapCount` or `snapSizeLimitInKb`. Earlier lives count too. */
-  private checkSnapshot(life: Life, { after, before, core, effects }: HostStep): void {
+  /** Checks that a snapshot follows half to all of `snapCount` or `snapSizeLimitInKb`, counted across restarts. */
+  private checkSnapshot(current: ProcessRecord, { after, before, core, effects }: HostStep): void {
     const { logs, report } = this.context
     const applied = after.database.lastProcessed
     const isSaved = hasEffect(effects, 'SaveSnapshot')
     const installed = core.flatMap((each) => each.effects).findLast((effect) => effect.kind === 'InstallSnapshot')
-    const since = installed?.zxid ?? life.snapshot
-    life.snapshot = isSaved ? applied : since
+    const since = installed?.zxid ?? current.snapshot
+    current.snapshot = isSaved ? applied : since
     const hasApplied = installed === undefined && !Zxids.equals(applied, before.database.lastProcessed)
     const log = isSaved || hasApplied ? logs.endingAt(applied) : undefined
     if (since === undefined || log === undefined) return
@@ -131,8 +130,8 @@ export class FileCheck implements HostHooks {
       report('DISK-USE', `takes a snapshot of only ${what}`)
   }
 
-  /** Storage reports a write between two of its operations, so no log or snapshot is changing. */
-  private checkSizes({ measuredDamages }: Life): void {
+  /** Checks the reported sizes of the directories. Call it at `Persisted`, when no log or snapshot is changing. */
+  private checkSizes({ measuredDamages }: ProcessRecord): void {
     const { report, server } = this.context
     const disk = measuredDamages === server.damages.total && !this.hasFaults ? server.view?.().disk : undefined
     if (disk === undefined || server.isStarting) return

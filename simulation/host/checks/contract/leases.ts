@@ -14,7 +14,7 @@ import { TOLERANCE_MS } from '../../../checks/knowledge/contacts.js'
 /** For each PING with a grant, the latest start and the duration of the lease that it allows. The key names the PING. */
 export type Grants = Map<string, { readonly fromMs: number; readonly durationMs: number }>
 
-/** The leader's clock is in the counter of a PING. */
+/** Identifies a PING by its ends and its counter, which is the leader's clock. */
 const keyOf = (leader: ServerId, learner: ServerId, stamp: number): string => `${leader} ${learner} ${stamp}`
 
 export class LeaseCheck implements HostHooks {
@@ -61,7 +61,7 @@ export class LeaseCheck implements HostHooks {
     this.grantedMs = grant.durationMs
   }
 
-  /** A report repeats the leader's clock, with its epoch or a round (READ-2). The epoch 0 is unprompted (LIVE-3). */
+  /** Records a round trip. A learner's PING repeats the leader's clock, unless its epoch is 0 (LIVE-3) or -1. */
   private receiveReport(learner: ServerId, packet: Packet, endMs: number): void {
     if (packet.type === 'PING' && (packet.zxid.epoch > 0 || packet.zxid.epoch < -1))
       this.roundTrips.set(learner, { startMs: packet.zxid.counter, endMs })
@@ -71,6 +71,7 @@ export class LeaseCheck implements HostHooks {
     }
   }
 
+  /** Advances `contactMs` to the latest time since which a majority has completed a round trip. */
   private countQuorum({ quorums }: Configuration, nowMs: number): void {
     const newestFirst = votersOf(quorums)
       .map((id) => (id === this.context.server.id ? nowMs : (this.roundTrips.get(id)?.startMs ?? -Infinity)))

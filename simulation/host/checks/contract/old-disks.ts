@@ -68,7 +68,7 @@ export class OldDiskCheck implements HostHooks {
     const newerDisk = this.ensemble.servers[id - 1]?.newerDisk
     if (newerDisk !== undefined && peer.incomplete === undefined && isVotingMember(peer, id)) {
       if (wasLooking) this.checkRole(elector)
-      if (effects.some((effect) => isPromise(effect, peer))) this.judgePromise(elector, newerDisk)
+      if (effects.some((effect) => isPromise(effect, peer))) this.checkPromise(elector, newerDisk)
     }
     elector.heard.clear()
   }
@@ -83,7 +83,7 @@ export class OldDiskCheck implements HostHooks {
     elector.excuse = undefined
     if (!this.isOutdated(self)) elector.excuse = 'unknownFloor'
     else if (!isQuorum((event) => event?.disk?.isOutdated !== true)) elector.excuse = 'outdatedMajority'
-    else if ('leader' in role && isQuorum((event) => isWith(role.leader, event)))
+    else if ('leader' in role && isQuorum((event) => servesWith(role.leader, event)))
       ensemble.log.reach('an outdated voter joins a leader that has a quorum without it')
     else if (role.kind !== 'Stopped')
       ensemble.log.report(
@@ -93,7 +93,7 @@ export class OldDiskCheck implements HostHooks {
   }
 
   /** Ends the run if a vote that has an excuse leads to a promise which contradicts the newer disk. */
-  private judgePromise({ excuse, peer }: Elector, newerDisk: SimulatedDisk): void {
+  private checkPromise({ excuse, peer }: Elector, newerDisk: SimulatedDisk): void {
     const { log, loop } = this.ensemble
     const leader = 'leader' in peer.role ? this.electors.get(peer.role.leader)?.peer : peer
     if (excuse === undefined || leader?.role.kind !== 'Leading') return
@@ -106,10 +106,10 @@ export class OldDiskCheck implements HostHooks {
 }
 
 /** Returns whether the sender of the notification serves as this leader, or under it. Only then does it report a commit. */
-const isWith = (leader: ServerId, event: Notified | undefined): boolean =>
+const servesWith = (leader: ServerId, event: Notified | undefined): boolean =>
   event?.disk?.recorded !== undefined && event.notification.vote.leader === leader
 
-/** A leader promises its epoch to itself by storing it. */
+/** Returns whether the effect promises an epoch: a learner sends ACKEPOCH, and a leader stores its `acceptedEpoch`. */
 const isPromise = (effect: ServerEffect, { role }: Peer): boolean =>
   role.kind === 'Leading'
     ? effect.kind === 'Persist' && effect.durable.kind === 'AcceptedEpoch'

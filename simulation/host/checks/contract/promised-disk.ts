@@ -1,4 +1,4 @@
-/** What the storage of one server has promised, and the disks that a crash may therefore leave (rules 1, 3 and 8). */
+/** What one server's storage has promised, and the disks that a crash may thus leave (HOST-1, HOST-3, HOST-8). */
 import type { Durable, DurableState, Loss, Token } from '../../../../src/core/effect.js'
 import * as Sequences from '../../../../src/core/sequence.js'
 import * as Zxids from '../../../../src/core/zxid.js'
@@ -82,21 +82,21 @@ const canRemain = ({ durable, unsynced }: PromisedDisk, found: Disk): boolean =>
     return isSameDisk({ ...before, log: found.log }, found) && isPartOf(write, before.log, disk.log, found.log)
   })
 
-/** A crash may interrupt an append or a truncation, but it leaves no gap. */
+/** Returns whether an interrupted append or truncation can leave the log `found`. It leaves no gap. */
 const isPartOf = ({ kind }: Write, before: Log, after: Log, found: Log): boolean =>
   (kind === 'Append' && isPrefix(before, found) && isPrefix(found, after)) ||
   (kind === 'Truncate' && isPrefix(after, found) && isPrefix(found, before))
 
 export const isEmpty = ({ log }: Disk): boolean => log.last === undefined
 
-/** A damaged server starts without a history until it has adopted an epoch (RECV-15). */
+/** Compares two disks, but lets a damaged server start without a history until it has adopted an epoch (RECV-15). */
 const isSameDisk = (promised: Disk, found: Disk): boolean =>
   promised.acceptedEpoch === found.acceptedEpoch &&
   promised.currentEpoch === found.currentEpoch &&
   (promised.log === found.log || (promised.loss?.kind === 'Unknown' && isEmpty(found))) &&
   coversLoss(promised, found)
 
-/** A server must report its loss at every start. It stays `Empty`, which allows a first start, until it has a history. */
+/** Returns whether recovery reports the promised loss. `Empty` must become `Unknown` once there is a history. */
 const coversLoss = ({ loss }: Disk, found: Disk): boolean =>
   found.loss?.kind === (loss?.kind === 'Empty' && !isEmpty(found) ? 'Unknown' : loss?.kind)
 
@@ -110,7 +110,7 @@ export type Harm = 'None' | 'Flaw' | 'Damage' | 'Imported'
 const admitsFlaw = (promised: PromisedDisk, found: Disk): boolean =>
   found.loss !== undefined && found.acceptedEpoch >= promised.durable.acceptedEpoch
 
-/** Describes how the recovered state breaks rule 8, or returns undefined. */
+/** Describes how the recovered state breaks HOST-8, or returns undefined. */
 export const findMisreportedLoss = (
   logs: Logs,
   promised: PromisedDisk,
@@ -131,7 +131,7 @@ export const findMisreportedLoss = (
   return loss.kind === 'Empty' && !mayBeWiped ? 'the loss Empty, although its disk was not wiped' : undefined
 }
 
-/** Describes how the recovered state breaks rule 1 or 3, or returns undefined. */
+/** Describes how the recovered state breaks HOST-1 or HOST-3, or returns undefined. */
 export const findBrokenPromise = (
   logs: Logs,
   promised: PromisedDisk,

@@ -1,6 +1,7 @@
 /**
- * Checks that one process executes all effects in order (rule 2), and applies exactly what is delivered (rule 6).
- * It must also give its core the configuration of each state that it loads (rules 1 and 5), and keep the core's state valid.
+ * Checks that one process executes all effects in order (HOST-2), and applies exactly what is delivered (HOST-6). It
+ * must also give its core the configuration of each state that it loads (HOST-1, HOST-5), and keep the core's state
+ * valid.
  */
 import type { Configuration } from '../../../../src/core/configuration.js'
 import type { Effect } from '../../../../src/core/effect.js'

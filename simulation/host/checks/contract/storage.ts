@@ -1,4 +1,4 @@
-/** Checks what one process reports about its disk: its start (rules 1 and 8), writes (rule 3) and searches (rule 7). */
+/** Checks what a process reports about its disk: its start (HOST-1, HOST-8), writes (HOST-3) and searches (HOST-7). */
 import { basename } from 'node:path'
 import { limits } from '../../../../src/configuration/limits.js'
 import type { Token } from '../../../../src/core/effect.js'
@@ -68,7 +68,7 @@ export class StorageCheck implements HostHooks {
     this.copies.afterReport(context, `its ${wasTampered ? 'damaged ' : ''}state at the start`)
   }
 
-  /** The last reconfiguration in the history names the voters, even if only a snapshot has it (RECFG-3). */
+  /** Checks that the server starts with the last configuration in its history, even from a snapshot (RECFG-3). */
   private checkConfiguration(version: Zxid): void {
     const { ensemble, promised, report } = this.context
     if (ensemble.isStatic) return
@@ -89,7 +89,7 @@ export class StorageCheck implements HostHooks {
     )
   }
 
-  /** A wrong "yes" is unsafe. A wrong "no" costs a snapshot. */
+  /** Checks the result of a search of the log. To find a missing range is unsafe, and to miss one costs a snapshot. */
   private checkSearch({ found, learner, range }: Extract<ServerEvent, { readonly kind: 'LogSought' }>): void {
     const { ensemble, promised, report, server } = this.context
     const index = this.searches.findIndex(({ search }) => search.learner === learner && search.range === range)

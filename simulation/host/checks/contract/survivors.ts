@@ -1,5 +1,5 @@
 /**
- * Checks that an empty server receives no blank vote from a survivor (rule 8). Blank votes of all other voters would
+ * Checks that an empty server receives no blank vote from a survivor (HOST-8). Blank votes of all other voters would
  * make it start a new ensemble (ELEC-10.3). The theorem needs only one survivor, but this check covers each of them.
  */
 import type { CoreConfig } from '../../../../src/core/config.js'
@@ -46,7 +46,10 @@ export class SurvivorCheck implements HostHooks {
     if (effect.kind === 'Persist' && effect.durable.kind === 'CurrentEpoch') this.survivors.delete(id)
   }
 
-  /** A committed transaction alone is not enough, because a voter adopts a blank vote with a higher epoch (ELEC-3). */
+  /**
+   * Returns whether the server is damaged, or has a history and at least the epoch of the first commit. With a lower
+   * epoch, it could adopt a blank vote (ELEC-3).
+   */
   private isSurvivor(id: ServerId): boolean {
     const disk = this.contexts.get(id)?.promised.durable
     if (disk === undefined) return false

@@ -43,7 +43,7 @@ export class TimerCheck implements HostHooks {
     if (effect.kind === 'Continue') this.dueAtMs.set('Continue', nowMs)
   }
 
-  /** If a pause has delayed a timer by a whole tick, the server must give its peers that tick (LIVE-3). */
+  /** Returns the end of the tick that a server must give its peers after a pause has delayed a timer (LIVE-3). */
   private graceEndMs(dueAtMs: number): number {
     const { pausedAtMs, process } = this.context.server.machine
     const resumedAtMs = process?.pausedUntilMs ?? 0
@@ -51,7 +51,7 @@ export class TimerCheck implements HostHooks {
     return isDelayed ? resumedAtMs + this.tickTimeMs : 0
   }
 
-  /** After a pause, a server gives its peers up to one more tick. */
+  /** Returns whether a timer should have fired by now. After a pause, it may be one more tick late. */
   private isOverdue(dueAtMs: number): boolean {
     const { ensemble, server } = this.context
     const resumedAtMs = server.machine.process?.pausedUntilMs ?? 0

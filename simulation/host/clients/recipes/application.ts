@@ -241,7 +241,7 @@ export class Application {
       this.report('TWO-HOLDERS', 'the state stays connected after a long sleep')
   }
 
-  /** A client may expire its session itself, but only after a long time without a connection. It must then do so. */
+  /** Checks that a change of state has a cause. A client must expire its session, but only after a long outage. */
   private checkState(state: ClientState): void {
     const { client, stage, tap } = this
     const [previous, lastedMs] = [this.state, Math.round(stage.loop.nowMs - this.stateSinceMs)]

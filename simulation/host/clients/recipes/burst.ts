@@ -1,9 +1,9 @@
 /**
- * Runs the public `Client` and its recipes against the healthy ensemble. A few applications compete in short rounds,
- * while faults strike their requests. After each round, everything that they see must agree with the tree.
+ * A *burst* runs the public `Client` and its recipes against the healthy ensemble. A few applications compete in short
+ * rounds, while faults strike their requests. After each round, everything that they see must agree with the tree.
  *
  * A reconnect or a later change would hide a missed event, which is why the rounds are short. The servers stay healthy,
- * because a client sees their faults only as what the tap causes more cheaply: delays and lost connections.
+ * because a client sees their faults only as what tap.ts causes more cheaply: delays and lost connections.
  */
 import type { Network } from '../../../../src/host/host.js'
 import { pick } from '../../../world/random.js'
@@ -41,7 +41,7 @@ const EXERCISES: Readonly<Record<Recipe, new (stage: Stage) => Exercise>> = {
 /** These recipes need a tree that changes. */
 const READERS: readonly Recipe[] = ['watch', 'follow', 'cache']
 
-/** Call it when all members serve. It leaves one of them with slower links. */
+/** Runs a burst of these recipes. Call it when all members serve. It leaves one of them with slower links. */
 export const runRecipes = (ensemble: Ensemble, network: Network, recipes: readonly Recipe[]): Promise<void> => {
   const stage = new Stage(ensemble, network)
   const writes = recipes.some((each) => READERS.includes(each)) ? [new Writes(stage)] : []
@@ -140,7 +140,7 @@ export class Burst {
     }
   }
 
-  /** A waiter may have to outlast the sessions of ended applications, but never the recovery of an ensemble. */
+  /** Reports work that does not end. The limit is long, because a waiter may have to outlast a holder's session. */
   private inTime(work: Promise<void>): Promise<void> {
     const { ensemble, log, loop } = this.stage
     const report = (): void => {

@@ -57,7 +57,7 @@ export class Caches implements Exercise {
     if (isRight(result)) this.copies.push(new Copy(application, root, result.right, start))
   }
 
-  /** Hides a node or reveals it. No event reports that, so each cache must notice it in an audit, or after a reconnect. */
+  /** Hides or reveals a node. No event reports that, so a cache must notice it in an audit or after a reconnect. */
   private async changeAcl(application: Application, settle: () => Promise<void>): Promise<void> {
     const { stage } = this
     const { client } = application
@@ -202,7 +202,7 @@ class Copy {
     if (this.cache.state !== 'closed') this.checkNode(event.path, 0)
   }
 
-  /** A cache omits a node that its client may not read, with its descendants. */
+  /** Returns what a cache must show at the path. It omits a node that its client may not read, with its descendants. */
   private readingOf(path: string): Reading {
     const { history } = this.application.stage
     const isHidden = (at: Instant): boolean =>

@@ -11,6 +11,10 @@ import type { Instant } from './tree-history.js'
 const ROOT = '/queue'
 const SEQUENCE_DIGITS = 10
 
+/** Orders the names of sequential nodes by their creation. */
+export const bySequence = (one: string, other: string): number =>
+  Number(one.slice(-SEQUENCE_DIGITS)) - Number(other.slice(-SEQUENCE_DIGITS))
+
 /** Each round has a new path, so that the contenders also race to create it. */
 export const lockPathOf = (round: number): string => `${ROOT}/job${round}`
 
@@ -26,7 +30,7 @@ export class Locks implements Exercise {
   private readonly applications = new Set<Application>()
   private readonly grants = new Map<string, readonly Lock[]>()
   /** The nodes that a rival has tried to delete. Their holders lose the guarantee. */
-  protected readonly deposed = new Set<string>()
+  protected readonly deleted = new Set<string>()
 
   constructor(protected readonly stage: Stage) {}
 
@@ -39,7 +43,7 @@ export class Locks implements Exercise {
       if (stage.oneIn(2)) await this.takeTurn(application, path, 'try')
     }
     const takeTwoAtOnce = () => Promise.all([1, 2].map(() => this.takeTurn(application, path, 'wait')))
-    await Promise.all([stage.oneIn(5) ? takeTwoAtOnce() : takeTurns(), stage.oneIn(4) && this.depose(path)])
+    await Promise.all([stage.oneIn(5) ? takeTwoAtOnce() : takeTurns(), stage.oneIn(4) && this.deleteContender(path)])
   }
 
   findProblem(): Problem | undefined {
@@ -86,8 +90,8 @@ export class Locks implements Exercise {
       application.report('CLIENT-LEAK', `${path} is no container, so it will outlast its last contender`)
     const earlier = this.grants.get(path) ?? []
     this.grants.set(path, [...earlier, lock])
-    for (const each of this.deposed.has(lock.path) ? [] : earlier) {
-      const overlap = this.deposed.has(each.path) ? undefined : findOverlap(each, lock)
+    for (const each of this.deleted.has(lock.path) ? [] : earlier) {
+      const overlap = this.deleted.has(each.path) ? undefined : findOverlap(each, lock)
       if (overlap !== undefined) application.report('TWO-HOLDERS', overlap)
     }
   }
@@ -112,7 +116,7 @@ export class Locks implements Exercise {
     if (isLost && !aborted) application.report('TWO-HOLDERS', `the signal of ${lock.path} ignores a lost connection`)
     if (aborted && !(isError(reason, 'NONODE') ? isGone() : isLost))
       application.report('CLIENT-CALL', `the signal of ${lock.path} fires without a cause: ${String(reason)}`)
-    if (isGone() && history.isAlive(client.sessionId) && !this.deposed.has(lock.path))
+    if (isGone() && history.isAlive(client.sessionId) && !this.deleted.has(lock.path))
       application.report('TWO-HOLDERS', `${lock.path} is deleted before its release`)
     await this.release(application, lock)
   }
@@ -131,21 +135,20 @@ export class Locks implements Exercise {
   }
 
   /** Deletes the node of the holder or of a waiter, as an operator might. */
-  protected async depose(path: string): Promise<void> {
+  protected async deleteContender(path: string): Promise<void> {
     const { history, loop, random } = this.stage
     await loop.waitFor(() => this.queueAt(path, history.now).length > 1, 1000)
     const [first, ...others] = this.queueAt(path, history.now)
     if (first === undefined) return
     const node = pick(random, [first, ...others])
-    this.deposed.add(node)
+    this.deleted.add(node)
     await this.stage.interfere((rival) => rival.delete(node))
   }
 
   /** Returns the paths of the contenders' nodes, in the order of their creation. */
   protected queueAt(path: string, at: Instant): readonly string[] {
-    const sequenceOf = (name: string): number => Number(name.slice(-SEQUENCE_DIGITS))
     const names = this.stage.history.children(path, at).filter((name) => name.includes('-lock-'))
-    return names.toSorted((one, other) => sequenceOf(one) - sequenceOf(other)).map((name) => `${path}/${name}`)
+    return names.toSorted(bySequence).map((name) => `${path}/${name}`)
   }
 }
 

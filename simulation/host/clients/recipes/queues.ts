@@ -28,17 +28,17 @@ export class Queues extends Locks {
     if (stage.oneIn(4))
       tap.soon(() => void stage.interfere((rival) => rival.create(`${path}/other-`, '', { acl, sequential: true })), 12)
     if (stage.oneIn(2)) tap.soon(() => void stage.interfere((rival) => rival.delete(path)), 12)
-    if (stage.oneIn(4)) tap.soon(() => void this.depose(path), 16)
+    if (stage.oneIn(4)) tap.soon(() => void this.deleteContender(path), 16)
     await super.play(application, round)
     const isOwn = (node: string, at: number): boolean => history.stat(node, at)?.ephemeralOwner === client.sessionId
     const instants = history.changes((at) => this.queueAt(path, at).join(), start)
     const nodes = new Set(instants.flatMap((at) => this.queueAt(path, at).filter((node) => isOwn(node, at))))
     // A contender that takes a second node has lost its place in the order of arrival.
-    if (nodes.difference(this.deposed).size > part.started)
+    if (nodes.difference(this.deleted).size > part.started)
       application.report('STUCK-LOCK', `${part.started} calls of lock create ${[...nodes].join(', ')}`)
   }
 
-  /** A call that fails first deletes its node, unless the connection prevents that. */
+  /** Also checks that a call has deleted its node when it ends, unless the connection prevents that. */
   protected override async takeTurn(application: Application, path: string, how: 'wait' | 'try'): Promise<void> {
     const { history, loop } = this.stage
     const part = this.parts.get(application)
@@ -53,11 +53,11 @@ export class Queues extends Locks {
       application.report('STUCK-LOCK', `a call of lock ends before it has deleted ${own.join(' or ')}`)
   }
 
-  /** The signal must precede any result that shows the deletion of the holder's node. */
+  /** Sometimes also deletes the holder's node, and checks that the signal fires before that call returns. */
   protected override async hold(application: Application, lock: Lock): Promise<void> {
     const held = super.hold(application, lock)
     if (this.stage.oneIn(6)) {
-      this.deposed.add(lock.path)
+      this.deleted.add(lock.path)
       const call = { name: `delete(${lock.path})`, kind: 'request', codes: ['NONODE'], options: {} } as const
       await application.call(call, async () => {
         await application.client.delete(lock.path)

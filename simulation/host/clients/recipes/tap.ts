@@ -6,15 +6,14 @@ import type { Socket } from '../../../../src/host/socket.js'
 import { errorCode } from '../../../../src/service/error.js'
 import type { ClientRequest, Request } from '../../../../src/service/request.js'
 import { decodeClientRequest, encodeClientMessage, encodeClientRequest } from '../../../../src/wire/client.js'
-import { Writer } from '../../../../src/wire/jute.js'
 import type { Random } from '../../../world/random.js'
 import { pick } from '../../../world/random.js'
 import type { Recorder } from '../../ensemble/run-log.js'
 import type { EventLoop } from '../../system/event-loop.js'
 import { TcpSocket } from '../../system/tcp-socket.js'
+import { bytesOf, framesOf, LENGTH_BYTES } from '../frames.js'
 import type { Aim, RequestFault } from './aim.js'
 
-const LENGTH_BYTES = 4
 const XID = { event: -1, ping: -2, setWatches: -8 } as const
 /** A larger request costs its connection, as it does above a server's `jute.maxbuffer`. */
 export const MAX_REQUEST_BYTES = 4000
@@ -187,10 +186,10 @@ class Line {
     this.isDisturbed ||= isThrottled && xid === XID.setWatches
     this.faults.getOrInsert(xid, []).push(fault === 'throttle' && !isThrottled ? undefined : fault)
     // A harmless request keeps the place of the refusal among the responses.
-    this.forward(isThrottled ? encoded(encodeClientRequest, { xid, request: { op: 'whoAmI' } }) : frame)
+    this.forward(isThrottled ? bytesOf(encodeClientRequest, { xid, request: { op: 'whoAmI' } }) : frame)
   }
 
-  /** Each recipe has its own subtree. The chroot has a shorter name. */
+  /** Draws the fault of a request. Its kind includes the recipe's subtree, whose name is longer than the chroot. */
   private faultOf(request: Request): RequestFault | undefined {
     const [first] = request.op === 'multi' ? request.operations : [request]
     const path = first !== undefined && 'path' in first ? (first.path ?? '') : ''
@@ -253,22 +252,5 @@ class Line {
   }
 }
 
-/** Returns the complete frames at the start of the bytes, each with its length. */
-const framesOf = (bytes: Buffer): readonly Buffer[] => {
-  const frames: Buffer[] = []
-  for (let start = 0; start + LENGTH_BYTES <= bytes.length;) {
-    const end = start + LENGTH_BYTES + bytes.readInt32BE(start)
-    if (end <= bytes.length) frames.push(bytes.subarray(start, end))
-    start = end
-  }
-  return frames
-}
-
-const encoded = <A>(encode: (writer: Writer, message: A) => void, message: A): Uint8Array => {
-  const writer = new Writer()
-  encode(writer, message)
-  return writer.written()
-}
-
 const refusalOf = (xid: number): Uint8Array =>
-  encoded(encodeClientMessage, { kind: 'Reply', xid, zxid: ZERO, error: errorCode.THROTTLEDOP, body: undefined })
+  bytesOf(encodeClientMessage, { kind: 'Reply', xid, zxid: ZERO, error: errorCode.THROTTLEDOP, body: undefined })

@@ -50,7 +50,7 @@ export class Updates implements Exercise {
     await Promise.all([first, this.update(application, path, 'ab')])
   }
 
-  /** A write may take effect after its call has ended, so this check covers all calls so far. */
+  /** Checks the writes of all calls so far, because a write may take effect after its call has ended. */
   findProblem(): Problem | undefined {
     for (const update of this.updates) {
       const what = this.findWrongWrite(update)
@@ -108,7 +108,7 @@ export class Updates implements Exercise {
     return code !== 'CONNECTIONLOSS' || (outcome === 'unknown' && this.isInDoubt(update))
   }
 
-  /** The node proves that a write has failed if it has not changed, or if one write of other bytes has changed it. */
+  /** Returns whether the outcome is unknowable. An unchanged node, or one write of other bytes, proves a failure. */
   private isInDoubt({ data, input, path }: Update): boolean {
     const { history } = this.stage
     if (input === undefined) return false

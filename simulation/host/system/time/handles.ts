@@ -97,6 +97,7 @@ export class Timeout {
     if (this.#cancel === undefined) this.#end()
   }
 
+  /** Marks the timeout as over, so that `clearTimeout` no longer finds it by its number. */
   #end(): void {
     this._destroyed = true
     if (this.#number !== undefined) numbered.get(this.#time)?.pending.delete(`${this.#number}`)

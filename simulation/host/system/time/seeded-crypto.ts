@@ -40,7 +40,10 @@ const seedingCallback = (redraw: Redraw, noError: null | undefined, synchronous?
     return undefined
   })
 
-/** Draws 32 bits. A hash of them fills the other 21, so that the product with a large number has no fixed digits. */
+/**
+ * Returns a number in [0, 1) from one 32-bit draw. A multiplicative hash of the draw fills the other 21 bits of the
+ * double, so that a product with a large number has no fixed digits.
+ */
 const drawFraction = ({ random }: Time): number => {
   const high = random.below(2 ** 32)
   return (high + (Math.imul(high, 0x9e3779b1) >>> 11) / 2 ** 21) / 2 ** 32
