@@ -7,8 +7,9 @@ import { fileName, SUPERBLOCK, VERSION_DIRECTORY } from '../../../../src/storage
 import { encodeSnapshotFile } from '../../../../src/wire/snapshot-file.js'
 import { pick } from '../../../world/random.js'
 import { superblockOf } from '../../ensemble/damage.js'
+import { dataFile } from '../../ensemble/installation.js'
 import { entriesAfter, type Log, Logs } from '../contract/logs.js'
-import { dataFile, filesOn } from './directory.js'
+import { filesOn } from './directory.js'
 import type { Scene } from './mishaps.js'
 import { drawEntry } from './setup.js'
 import { checkMishap } from './starts.js'
@@ -17,7 +18,7 @@ import type { Bench } from './storage-process.js'
 const WRITES = 6
 export const FLAWS = ['no flaw', 'an empty snapshot', 'a short log', 'a marked snapshot', 'a low epoch'] as const
 
-/** Call it for a voter. */
+/** Adds Apache ZooKeeper's writes of a new epoch to a copy of a voter's disk, and checks how storage starts. */
 export const checkContinuation = async (bench: Bench, scene: Scene, flaw: (typeof FLAWS)[number]): Promise<void> => {
   const { disk, random } = scene
   // No other history may learn of these commits.

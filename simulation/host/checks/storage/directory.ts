@@ -2,18 +2,14 @@
 import { basename } from 'node:path'
 import type { Zxid } from '../../../../src/core/zxid.js'
 import * as Zxids from '../../../../src/core/zxid.js'
-import { filesOf, VERSION_DIRECTORY } from '../../../../src/storage/files/names.js'
+import { filesOf } from '../../../../src/storage/files/names.js'
 import { isSameValue } from '../../../world/equality.js'
-import { HOME } from '../../ensemble/installation.js'
 import type { SimulatedDisk } from '../../system/disk.js'
 
 export interface HistoryFile {
   readonly path: string
   readonly zxid: Zxid
 }
-
-/** Returns the path of a file in dataDir. */
-export const dataFile = (name: string): string => `${HOME}/${VERSION_DIRECTORY}/${name}`
 
 /** Returns the logs or the snapshots, oldest first. */
 export const filesOn = (disk: SimulatedDisk, prefix: 'log' | 'snapshot'): readonly HistoryFile[] =>

@@ -1,6 +1,7 @@
 /**
- * What can happen to the files and the settings of a stopped server, and how it must then start. The expectations come from
- * docs/data-directory.md. Replication hides a wrong one: a needless loss is repaired, and a missed one rarely loses a write.
+ * Each *mishap* changes the files or the settings of a stopped server, and says how it must then start. The
+ * expectations come from docs/data-directory.md. Replication hides a wrong one: a needless loss is repaired, and a
+ * missed one rarely loses a write.
  */
 import { basename, dirname } from 'node:path'
 import type { Loss } from '../../../../src/core/effect.js'
@@ -15,11 +16,11 @@ import { snapshotChunks } from '../../../../src/storage/snapshots/snapshots.js'
 import { LOG_RECORD_OVERHEAD } from '../../../../src/wire/log.js'
 import { pick, type Random } from '../../../world/random.js'
 import { excuseForLog, planDamage, superblockOf } from '../../ensemble/damage.js'
-import { INITIALIZE } from '../../ensemble/installation.js'
+import { dataFile, INITIALIZE } from '../../ensemble/installation.js'
 import type { SimulatedDisk } from '../../system/disk.js'
 import type { Logs } from '../contract/logs.js'
 import type { Disk, Harm } from '../contract/promised-disk.js'
-import { dataFile, filesOn, historyOn, neededOn } from './directory.js'
+import { filesOn, historyOn, neededOn } from './directory.js'
 import { drawEntry, type ServerSettings, type Settings, withVoters } from './setup.js'
 
 /** `Whole` means with exactly the promised epochs and history. */
@@ -62,7 +63,7 @@ export interface Mishap {
 
 type Draw = (scene: Scene) => Mishap | undefined | Promise<Mishap | undefined>
 
-/** A standalone server has no peer to repair it. */
+/** Returns how a server starts after a loss. A standalone one refuses, because it has no peer to repair it. */
 const lossOf = ({ decidesAlone }: Settings): StartResult => (decidesAlone ? 'Refused' : 'Incomplete')
 
 /** The id that a restore gives an ensemble, with an epoch that no solo run reaches. */
@@ -104,7 +105,7 @@ const damageHistory: Draw = async (scene) => {
   return what === undefined ? undefined : { what, allowed: isHarmless ? ['Whole'] : ['Whole', lossOf(settings)] }
 }
 
-/** No crash flips a bit, so even the last record must not pass for a torn write (RECV-11). */
+/** Flips a bit in the last record. No crash does that, so it must not pass for a torn write (RECV-11). */
 const flipLastRecord: Draw = ({ disk, durable: { log }, random, settings }) => {
   const path = filesOn(disk, 'log').at(-1)?.path
   if (path === undefined || log.last === undefined || !Zxids.isAfter(log.zxid, savedOn(disk))) return undefined
@@ -119,7 +120,7 @@ const flipLastRecord: Draw = ({ disk, durable: { log }, random, settings }) => {
   return { what: `flip a bit in byte ${offset - start} of the last record`, allowed: [lossOf(settings)] }
 }
 
-/** The digests in the superblock and in the log reveal a valid snapshot of another history. */
+/** Installs a valid snapshot of another history, which the digests in the superblock and in the log must reveal. */
 const replaceSnapshot: Draw = async ({ disk, durable: { log }, logs, random, settings }) => {
   const { committed = Zxids.ZERO, digest } = superblockOf(disk) ?? {}
   const saved = savedOn(disk)
@@ -143,7 +144,7 @@ const damageSuperblock: Draw = async (scene) => {
   return what === undefined ? undefined : { what, allowed: [lossOf(scene.settings)], harm: 'Damage' }
 }
 
-/** The superblock replaces a file that is lower or unreadable. A higher one shows that the superblock is old. */
+/** Overwrites an epoch file. A lower or invalid value is harmless, and a higher one shows an old superblock. */
 const changeEpochFile: Draw = ({ disk, durable, random, settings }) => {
   const name = pick(random, EPOCH_FILES)
   const text = pick(random, ['', '0', 'x', `${durable.acceptedEpoch + 1}`, `${durable.acceptedEpoch + 1}`])
@@ -154,7 +155,7 @@ const changeEpochFile: Draw = ({ disk, durable, random, settings }) => {
   return { what, allowed: ['Whole'] }
 }
 
-/** A name has no checksum, and a higher one claims transactions that the file lacks. */
+/** Gives the newest log or snapshot a higher zxid in its name, which then claims transactions that the file lacks. */
 const renameFile: Draw = async ({ disk, durable, hasGaps, random, settings }) => {
   const prefix = pick(random, ['log', 'snapshot'] as const)
   const file = filesOn(disk, prefix).at(-1)
@@ -171,7 +172,7 @@ const addStrayFile: Draw = ({ disk, durable, random }) => {
   return { what: `add the file ${name}`, allowed: ['Whole'] }
 }
 
-/** Apache ZooKeeper writes the same files, but neither a superblock nor the mark in a snapshot. */
+/** Turns the files into Apache ZooKeeper's, which have neither a superblock nor our mark in a snapshot. */
 const importFiles: Draw = async ({ disk, logs, settings }) => {
   await disk.remove(dataFile(SUPERBLOCK))
   for (const { zxid } of filesOn(disk, 'snapshot'))
@@ -205,7 +206,7 @@ const declare: Draw = ({ disk }) => {
   return { what: 'declare the ensemble new', allowed: ['Whole'] }
 }
 
-/** An empty server may take part in a first start only if the operator allows that (ELEC-10.3). */
+/** Wipes the disk. The server may then take part in a first start only if the operator allows that (ELEC-10.3). */
 const wipe: Draw = async ({ disk, random, settings }) => {
   for (const path of disk.paths()) await disk.remove(path)
   const [autocreate, isDeclared] = [random.below(2) === 0, random.below(2) === 0]
@@ -250,7 +251,7 @@ const changeEnsembleId: Draw = ({ random, settings }) => {
   }
 }
 
-/** Only a recorded commit after the newest snapshot reveals that all logs are missing. */
+/** Starts without any logs. Only a recorded commit after the newest snapshot reveals that. */
 const changeLogDirectory: Draw = ({ disk, settings }) => {
   if (!Zxids.isAfter(superblockOf(disk)?.committed ?? Zxids.ZERO, savedOn(disk))) return undefined
   return {
@@ -268,7 +269,7 @@ const openWithTool: Draw = ({ settings }) => ({
   settings: { ...settings, listed: undefined },
 })
 
-/** A purge is the only way out of a disk that is too full for the lock (docs/troubleshooting.md#disk-full). */
+/** Starts on a disk that is too full for the lock. Only a purge helps (docs/troubleshooting.md#disk-full). */
 const fillDisk: Draw = ({ random, settings }) => {
   const purgeIntervalMs = pick(random, [0, 1000, 1000])
   return {

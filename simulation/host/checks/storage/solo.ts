@@ -18,12 +18,13 @@ import { isSameValue } from '../../../world/equality.js'
 import { makeRandom, pick } from '../../../world/random.js'
 import type { Violation } from '../../../world/state.js'
 import { isTemporary, planDamage, superblockOf } from '../../ensemble/damage.js'
+import { dataFile } from '../../ensemble/installation.js'
 import { keepSectors, keepSome, loseUnsynced, makeDisk, type SimulatedDisk, type Survival } from '../../system/disk.js'
 import { EventLoop } from '../../system/event-loop.js'
 import { entriesAfter, isPrefix, type Log, Logs, upTo } from '../contract/logs.js'
 import { diskOf, type Harm, latest, newDisk, type PromisedDisk } from '../contract/promised-disk.js'
 import { checkContinuation, FLAWS } from './apache.js'
-import { dataFile, filesOn, findDestroyed, historyOn, neededOn } from './directory.js'
+import { filesOn, findDestroyed, historyOn, neededOn } from './directory.js'
 import { checkEpochFiles, checkIdleFiles, checkPurged, checkRange } from './idle-checks.js'
 import { findWrongBackup } from './live-backup.js'
 import { DAMAGES, MISHAPS, type Scene } from './mishaps.js'
@@ -32,7 +33,7 @@ import { checkMishap, checkStart } from './starts.js'
 import { type Bench, type StoragePatch, StorageProcess } from './storage-process.js'
 
 /** The number of last steps that a violation shows. */
-const STORY_STEPS = 12
+const SHOWN_STEPS = 12
 const BACKUPS = 2
 
 /** Runs a solo run of this many starts and a last one, on its own simulated time. The result depends only on the arguments. */
@@ -42,13 +43,13 @@ export const runSolo = async (
   patch: StoragePatch = (host) => host,
 ): Promise<Pick<Violation, 'clause' | 'what'> | undefined> => {
   const loop = new EventLoop(seed)
-  const story: string[] = []
+  const steps: string[] = []
   let clause = 'TOTAL'
   const fail = (violated: string, what: string): never => {
     clause = violated
     throw new Error(`storage ${what}`)
   }
-  const note = (step: string): void => void story.push(step)
+  const note = (step: string): void => void steps.push(step)
   const solo = new Solo({ loop, random: makeRandom(~seed), logs: new Logs(), patch, note, fail })
   try {
     await loop.run(() => solo.run(starts))
@@ -58,13 +59,13 @@ export const runSolo = async (
     const server = solo.settings.decidesAlone ? 'a standalone server' : 'a voter'
     return {
       clause,
-      what: `in a solo run of ${server}, ${reason}. The last steps: ${story.slice(-STORY_STEPS).join('; ')}`,
+      what: `in a solo run of ${server}, ${reason}. The last steps: ${steps.slice(-SHOWN_STEPS).join('; ')}`,
     }
   }
 }
 
 /** A disk without a process, and what the next start must find on it. */
-interface Remains {
+interface Crashed {
   readonly disk: SimulatedDisk
   readonly promised: PromisedDisk
 }
@@ -80,15 +81,15 @@ const CRASHES = [
 const ALARMS = ['storage.damaged', 'snapshot.differs', 'snapshot.unusable'] as const
 
 /** One process of the server. */
-interface Life {
+interface Boot {
   readonly process: StorageProcess
   /** Set when the process has crashed. Storage continues on the old disk, and no check looks at it. */
-  remains?: Remains
+  crashed?: Crashed
   /** True once a disk operation has failed. */
   hasErred: boolean
 }
 
-type Running = Life & { readonly storage: Storage }
+type Running = Boot & { readonly storage: Storage }
 
 class Solo {
   readonly settings: ServerSettings
@@ -109,85 +110,86 @@ class Solo {
   }
 
   async run(starts: number): Promise<void> {
-    let remains: Remains = { disk: makeDisk(), promised: newDisk(this.bench.logs) }
-    for (let count = 0; count < starts; count += 1) remains = await this.live(remains)
-    await this.live(remains, (life) => this.share(life))
+    let crashed: Crashed = { disk: makeDisk(), promised: newDisk(this.bench.logs) }
+    for (let count = 0; count < starts; count += 1) crashed = await this.runProcess(crashed)
+    await this.runProcess(crashed, (boot) => this.share(boot))
   }
 
   // --- Processes
 
-  private async live({ disk, promised }: Remains, serve = (life: Running) => this.serve(life)): Promise<Remains> {
+  /** Starts storage on the disk, checks its recovery, runs `serve` and ends the process. */
+  private async runProcess({ disk, promised }: Crashed, serve = (boot: Running) => this.serve(boot)): Promise<Crashed> {
     const { bench } = this
-    const life: Life = { process: new StorageProcess(bench, disk, promised), hasErred: false }
+    const boot: Boot = { process: new StorageProcess(bench, disk, promised), hasErred: false }
     bench.note('start')
-    this.mayArmFault(life, 8, 30)
-    const started = await life.process.start(this.settings)
-    life.process.fault = undefined
+    this.mayArmFault(boot, 8, 30)
+    const started = await boot.process.start(this.settings)
+    boot.process.fault = undefined
     if (typeof started === 'string')
-      return life.hasErred ? this.crash(life) : bench.fail('RECOVERABLE', `refuses to start: ${started}`)
-    const running = Object.assign(life, { storage: started.storage })
-    if (life.remains === undefined) {
+      return boot.hasErred ? this.crash(boot) : bench.fail('RECOVERABLE', `refuses to start: ${started}`)
+    const running = Object.assign(boot, { storage: started.storage })
+    if (boot.crashed === undefined) {
       const found = diskOf(bench.logs, started)
       if (this.settings.decidesAlone && found !== undefined) this.commit(found.log)
       checkStart(bench, promised, started, promised.durable.loss ? (this.damaged?.harm ?? 'None') : 'None')
-      const alarm = ALARMS.find((event) => life.process.events.has(event))
+      const alarm = ALARMS.find((event) => boot.process.events.has(event))
       if (alarm !== undefined && this.damaged === undefined && !this.hasGaps)
         bench.fail('RECV-15', `logs ${alarm} about intact files`)
-      life.process.promised = { durable: found ?? promised.durable, unsynced: [] }
+      boot.process.promised = { durable: found ?? promised.durable, unsynced: [] }
       this.loaded = filesOn(disk, 'snapshot').at(-1)?.zxid ?? Zxids.ZERO
       this.oldSuperblock = superblockOf(disk) && disk.read(dataFile(SUPERBLOCK))
       await serve(running)
     }
-    const remains = this.isOver(life) ? (life.remains ?? this.crash(life)) : await this.stop(running)
+    const crashed = this.isOver(boot) ? (boot.crashed ?? this.crash(boot)) : await this.stop(running)
     await started.storage.close()
-    return remains
+    return crashed
   }
 
-  private async serve(life: Running): Promise<void> {
+  private async serve(boot: Running): Promise<void> {
     const { random } = this.bench
-    await this.join(life)
-    for (let count = random.between(4, 16); count > 0 && !this.isOver(life); count -= 1) {
+    await this.join(boot)
+    for (let count = random.between(4, 16); count > 0 && !this.isOver(boot); count -= 1) {
       const kind = pick(random, STEPS)
-      if (kind !== 'write') await this.settle(life)
-      if (this.isOver(life)) return
-      await this[kind](life)
+      if (kind !== 'write') await this.settle(boot)
+      if (this.isOver(boot)) return
+      await this[kind](boot)
     }
-    await this.settle(life)
+    await this.settle(boot)
   }
 
   /** Shares the files with other programs: with backups while they change, and with Apache ZooKeeper. */
-  private async share(life: Running): Promise<void> {
+  private async share(boot: Running): Promise<void> {
     const { bench, settings } = this
-    await this.join(life)
-    for (let count = 0; count < BACKUPS && !this.isOver(life) && !life.hasErred; count += 1) {
+    await this.join(boot)
+    for (let count = 0; count < BACKUPS && !this.isOver(boot) && !boot.hasErred; count += 1) {
       if (this.hasGaps) return
-      this.append(life)
-      await this.settle(life)
+      this.append(boot)
+      await this.settle(boot)
       bench.note('take a backup beside appends and a snapshot')
-      life.process.splitsWrites = true
-      const [problem] = await Promise.all([findWrongBackup(bench, life.process, settings), this.keepWriting(life)])
-      life.process.splitsWrites = false
-      await this.settle(life)
+      boot.process.splitsWrites = true
+      const [problem] = await Promise.all([findWrongBackup(bench, boot.process, settings), this.keepWriting(boot)])
+      boot.process.splitsWrites = false
+      await this.settle(boot)
       if (problem !== undefined) bench.fail('RECOVERABLE', `has a backup that ${problem}`)
     }
-    if (settings.decidesAlone || this.isOver(life) || life.hasErred) return
-    for (const flaw of FLAWS) await checkContinuation(bench, this.sceneOf(life), flaw)
+    if (settings.decidesAlone || this.isOver(boot) || boot.hasErred) return
+    for (const flaw of FLAWS) await checkContinuation(bench, this.sceneOf(boot), flaw)
   }
 
-  private async keepWriting(life: Running): Promise<void> {
+  private async keepWriting(boot: Running): Promise<void> {
     const { loop, random } = this.bench
     for (let count = 0; count < 6; count += 1) {
       await loop.sleep(random.below(8))
-      this.commit(life.process.promised.durable.log)
-      if (random.below(4) === 0) life.storage.saveSnapshot(this.committed.zxid, this.committed.state)
-      this.append(life)
+      this.commit(boot.process.promised.durable.log)
+      if (random.below(4) === 0) boot.storage.saveSnapshot(this.committed.zxid, this.committed.state)
+      this.append(boot)
     }
   }
 
   /** Ends a process whose storage works. */
-  private async stop(life: Running): Promise<Remains> {
+  private async stop(boot: Running): Promise<Crashed> {
     const { bench } = this
-    const { process, storage } = life
+    const { process, storage } = boot
     const how = pick(bench.random, [
       'crash',
       'close',
@@ -198,8 +200,8 @@ class Solo {
       'lock',
       'truncate',
     ] as const)
-    if (how === 'damage' && !this.settings.decidesAlone) return this.damage(life)
-    if (how === 'suspect' && !this.settings.decidesAlone) return this.suspect(life)
+    if (how === 'damage' && !this.settings.decidesAlone) return this.damage(boot)
+    if (how === 'suspect' && !this.settings.decidesAlone) return this.suspect(boot)
     if (how === 'lock') {
       bench.note('lose the lock')
       process.lockError = { kind: 'LockLost', path: this.settings.dataDir, reason: 'another process holds it' }
@@ -207,26 +209,26 @@ class Solo {
       if (process.failure?.kind !== 'LockLost') bench.fail('RECV-14', 'continues without its lock')
     }
     if (how === 'truncate' && storage.recorded.counter > 0) {
-      const zxid = upTo(this.logOf(life), storage.recorded).last?.previous.zxid ?? Zxids.ZERO
+      const zxid = upTo(this.logOf(boot), storage.recorded).last?.previous.zxid ?? Zxids.ZERO
       bench.note(`truncate to ${Zxids.show(zxid)}, before the recorded commit`)
       storage.persist(Number.MAX_SAFE_INTEGER, { kind: 'Truncate', zxid }, undefined)
       await process.idle()
       if (process.failure?.kind !== 'CannotTruncate') bench.fail('SYNC-9', 'does not refuse to truncate a commit')
     }
-    if (how !== 'close') return this.crash(life)
-    this.append(life)
+    if (how !== 'close') return this.crash(boot)
+    this.append(boot)
     storage.saveSnapshot(this.committed.zxid, this.committed.state)
     storage.prepareEpoch('acceptedEpoch')
     bench.note('start a snapshot and a draft, and close')
     await storage.close()
     const temporary = process.disk.paths().find(isTemporary)
-    if (temporary !== undefined && !life.hasErred) bench.fail('DISK-USE', `leaves ${basename(temporary)} behind`)
+    if (temporary !== undefined && !boot.hasErred) bench.fail('DISK-USE', `leaves ${basename(temporary)} behind`)
     if (process.promised.unsynced.length > 0 || process.openFiles > 0 || !storage.canReopen)
       bench.fail('RECV-14', 'closes without completing its writes and closing its files')
-    return this.crash(life)
+    return this.crash(boot)
   }
 
-  private crash({ process: { disk, promised } }: Life, moment = ''): Remains {
+  private crash({ process: { disk, promised } }: Boot, moment = ''): Crashed {
     const { note, random } = this.bench
     const [what, crash] = pick<(typeof CRASHES)[number]>(random, CRASHES)
     note(what + moment)
@@ -234,42 +236,42 @@ class Solo {
   }
 
   /** In one case out of `rarity`, aims a crash or an error at one of the next operations. */
-  private mayArmFault(life: Life, rarity: number, operations: number): void {
+  private mayArmFault(boot: Boot, rarity: number, operations: number): void {
     const { note, random } = this.bench
-    const { process } = life
-    if (random.below(rarity) > 0 || this.isOver(life)) return
+    const { process } = boot
+    if (random.below(rarity) > 0 || this.isOver(boot)) return
     const aim = process.operations + random.between(1, operations)
     process.fault = (operation) => {
       if (process.operations !== aim) return false
-      if (random.below(2) === 0) life.remains ??= this.crash(life, ` before ${operation}`)
-      if (life.remains !== undefined) return false
+      if (random.below(2) === 0) boot.crashed ??= this.crash(boot, ` before ${operation}`)
+      if (boot.crashed !== undefined) return false
       note(`ENOSPC at ${operation}`)
-      return (life.hasErred = true)
+      return (boot.hasErred = true)
     }
   }
 
-  private isOver({ process, remains }: Life): boolean {
-    return remains !== undefined || process.failure !== undefined
+  private isOver({ process, crashed }: Boot): boolean {
+    return crashed !== undefined || process.failure !== undefined
   }
 
-  /** Waits until storage is idle. It has then completed every request, unless an error has stopped it. */
-  private async settle(life: Running): Promise<void> {
+  /** Waits until storage is idle, and checks that it has completed every request, unless a fault has stopped it. */
+  private async settle(boot: Running): Promise<void> {
     const { bench } = this
-    const { process, storage } = life
+    const { process, storage } = boot
     await process.idle()
     process.fault = undefined
-    if (life.remains !== undefined) return
-    if (process.failure !== undefined && !life.hasErred)
+    if (boot.crashed !== undefined) return
+    if (process.failure !== undefined && !boot.hasErred)
       bench.fail('RECV-14', `fails on a healthy disk: ${showStorageError(process.failure)}`)
     if (process.failure !== undefined) return
     if (process.promised.unsynced.length > 0 || !storage.isIdle || storage.backlog.bytes > 0)
       bench.fail('HOST-3', 'has stopped working, although it has not completed its writes')
-    if (!life.hasErred) checkIdleFiles(bench, process, this.settings)
+    if (!boot.hasErred) checkIdleFiles(bench, process, this.settings)
   }
 
   // --- The history
 
-  private logOf({ process }: Life): Log {
+  private logOf({ process }: Boot): Log {
     return latest(process.promised).log
   }
 
@@ -289,20 +291,20 @@ class Solo {
     return count === 0 ? log : this.extend(logs.extend(log, drawEntry(random, log, epoch)) ?? log, epoch, count - 1)
   }
 
-  private persist(life: Running, write: Durable<Transaction>, what: string, snapshot?: Log): void {
-    if (this.isOver(life)) return
+  private persist(boot: Running, write: Durable<Transaction>, what: string, snapshot?: Log): void {
+    if (this.isOver(boot)) return
     this.bench.note(what)
-    life.process.persist(life.storage, write, snapshot?.state)
+    boot.process.persist(boot.storage, write, snapshot?.state)
   }
 
   // --- Steps
 
   /** Promises a new epoch, takes the history of its leader, and adopts the epoch. */
-  async join(life: Running): Promise<void> {
+  async join(boot: Running): Promise<void> {
     const { bench, settings } = this
     const { random } = bench
-    const { process, storage } = life
-    const own = this.logOf(life)
+    const { process, storage } = boot
+    const own = this.logOf(boot)
     this.epoch = Math.max(this.epoch, latest(process.promised).acceptedEpoch)
     const kept = isPrefix(this.committed, own) ? this.between(this.committed, own) : this.committed
     const hasMissedEpoch = !settings.decidesAlone && random.below(2) === 0
@@ -311,15 +313,15 @@ class Solo {
     this.commit(leader)
     const epoch = (this.epoch += 1)
     process.events.delete('storage.set-aside')
-    await this.prepare(life, 'acceptedEpoch')
-    this.mayArmFault(life, 4, pick(random, [10, 30, 60]))
-    this.persist(life, { kind: 'AcceptedEpoch', epoch }, `promise epoch ${epoch}`)
-    if (!settings.decidesAlone) this.synchronize(life, own, leader)
+    await this.prepare(boot, 'acceptedEpoch')
+    this.mayArmFault(boot, 4, pick(random, [10, 30, 60]))
+    this.persist(boot, { kind: 'AcceptedEpoch', epoch }, `promise epoch ${epoch}`)
+    if (!settings.decidesAlone) this.synchronize(boot, own, leader)
     if (!settings.decidesAlone) storage.recordMembers(settings.listed.ensemble)
-    if (process.fault === undefined) await this.prepare(life, 'currentEpoch')
-    this.persist(life, { kind: 'CurrentEpoch', epoch }, `adopt epoch ${epoch}`)
-    await this.settle(life)
-    if (this.isOver(life)) return
+    if (process.fault === undefined) await this.prepare(boot, 'currentEpoch')
+    this.persist(boot, { kind: 'CurrentEpoch', epoch }, `adopt epoch ${epoch}`)
+    await this.settle(boot)
+    if (this.isOver(boot)) return
     checkEpochFiles(bench, process)
     if (this.damaged === undefined)
       return process.events.has('storage.set-aside') ? bench.fail('DISK-USE', 'sets intact files aside') : undefined
@@ -329,47 +331,47 @@ class Solo {
   }
 
   /** Sometimes lets storage draft the next superblock. A draft that fails or changes must have no effect. */
-  private async prepare(life: Running, name: 'acceptedEpoch' | 'currentEpoch'): Promise<void> {
+  private async prepare(boot: Running, name: 'acceptedEpoch' | 'currentEpoch'): Promise<void> {
     const { note, random } = this.bench
-    const { disk } = life.process
+    const { disk } = boot.process
     if (random.below(2) === 0) return
-    await this.settle(life)
+    await this.settle(boot)
     note(`prepare ${name}`)
-    life.storage.prepareEpoch(name)
+    boot.storage.prepareEpoch(name)
     const how = pick(random, ['none', 'none', 'fail', 'flip', 'delete'] as const)
     const endRefusal = how === 'fail' ? disk.refuse('sync', DRAFT, 'EIO') : undefined
-    await life.process.idle()
+    await boot.process.idle()
     endRefusal?.()
     if (how === 'fail') note(`EIO at sync ${DRAFT}`)
     else if (how !== 'none' && disk.read(dataFile(DRAFT)).length > 0)
       note(await planDamage(disk, dataFile(DRAFT), { how, permille: random.below(1000) }).apply())
   }
 
-  private synchronize(life: Running, own: Log, leader: Log): void {
+  private synchronize(boot: Running, own: Log, leader: Log): void {
     const { logs, random } = this.bench
     if (random.below(8) === 0) {
-      this.receive(life, leader)
-      life.storage.discardIncoming()
+      this.receive(boot, leader)
+      boot.storage.discardIncoming()
     }
     let common = own
     while (!isPrefix(common, leader)) common = common.last?.previous ?? logs.empty
-    const needsSnapshot = latest(life.process.promised).loss !== undefined && own !== logs.empty
+    const needsSnapshot = latest(boot.process.promised).loss !== undefined && own !== logs.empty
     if (leader !== logs.empty && (needsSnapshot || random.below(own === logs.empty ? 2 : 5) === 0))
-      return this.install(life, leader)
+      return this.install(boot, leader)
     if (common !== own)
-      this.persist(life, { kind: 'Truncate', zxid: common.zxid }, `truncate to ${Zxids.show(common.zxid)}`)
+      this.persist(boot, { kind: 'Truncate', zxid: common.zxid }, `truncate to ${Zxids.show(common.zxid)}`)
     const entries = entriesAfter(leader, common.zxid)
-    if (entries.length > 0) this.persist(life, { kind: 'Append', entries }, `append up to ${Zxids.show(leader.zxid)}`)
+    if (entries.length > 0) this.persist(boot, { kind: 'Append', entries }, `append up to ${Zxids.show(leader.zxid)}`)
   }
 
   /** Installs a snapshot of one of the leader's last states, and the entries after it. */
-  private install(life: Running, leader: Log): void {
+  private install(boot: Running, leader: Log): void {
     const { random } = this.bench
     const snapshot = upTo(leader, entriesAfter(leader, Zxids.ZERO).at(-random.between(1, 5))?.zxid ?? leader.zxid)
     const { state, zxid } = snapshot
-    if (random.below(4) > 0) this.receive(life, snapshot).end(state)
+    if (random.below(4) > 0) this.receive(boot, snapshot).end(state)
     const what = `install snapshot ${Zxids.show(zxid)} and the log up to ${Zxids.show(leader.zxid)}`
-    this.persist(life, { kind: 'Snapshot', zxid, entries: entriesAfter(leader, zxid) }, what, snapshot)
+    this.persist(boot, { kind: 'Snapshot', zxid, entries: entriesAfter(leader, zxid) }, what, snapshot)
   }
 
   /** Passes the bytes of a leader's snapshot to storage, but does not end the transfer. */
@@ -385,26 +387,26 @@ class Solo {
     return copy
   }
 
-  private append(life: Running): void {
-    const own = this.logOf(life)
-    const log = this.extend(own, latest(life.process.promised).currentEpoch, this.bench.random.between(1, 4))
-    this.persist(life, { kind: 'Append', entries: entriesAfter(log, own.zxid) }, `append up to ${Zxids.show(log.zxid)}`)
+  private append(boot: Running): void {
+    const own = this.logOf(boot)
+    const log = this.extend(own, latest(boot.process.promised).currentEpoch, this.bench.random.between(1, 4))
+    this.persist(boot, { kind: 'Append', entries: entriesAfter(log, own.zxid) }, `append up to ${Zxids.show(log.zxid)}`)
   }
 
-  /** Does not wait, so that the next write can join the group. */
-  write(life: Running): void {
-    this.mayArmFault(life, 16, 6)
-    this.append(life)
+  /** Appends entries without waiting, so that the next write can share their fsync. */
+  write(boot: Running): void {
+    this.mayArmFault(boot, 16, 6)
+    this.append(boot)
   }
 
   /** Tears one append in several ways, on copies of the disk. */
-  async tear(life: Running): Promise<void> {
+  async tear(boot: Running): Promise<void> {
     const { bench, settings } = this
     const { random } = bench
-    const { process } = life
+    const { process } = boot
     const prefix: Survival = () => random.between(1, 999) / 1000
     const sectors: Survival = () => () => random.below(3) > 0
-    let torn: readonly Remains[] = []
+    let torn: readonly Crashed[] = []
     process.fault = (operation) => {
       if (torn.length === 0 && operation.startsWith('sync log.'))
         torn = [prefix, sectors, sectors].map((kept) => ({
@@ -413,9 +415,9 @@ class Solo {
         }))
       return false
     }
-    this.append(life)
-    await this.settle(life)
-    if (settings.decidesAlone) bench.logs.deliver(this.logOf(life))
+    this.append(boot)
+    await this.settle(boot)
+    if (settings.decidesAlone) bench.logs.deliver(this.logOf(boot))
     bench.note('on copies, tear that append')
     for (const { disk, promised } of torn) {
       const started = await new StorageProcess(bench, disk, promised).start(settings)
@@ -426,38 +428,38 @@ class Solo {
   }
 
   /** Saves a snapshot of a committed state, while more entries follow. */
-  async save(life: Running): Promise<void> {
+  async save(boot: Running): Promise<void> {
     const { bench } = this
-    this.commit(this.between(this.committed, this.logOf(life)))
+    this.commit(this.between(this.committed, this.logOf(boot)))
     const { state, zxid } = this.committed
     bench.note(`save snapshot ${Zxids.show(zxid)}`)
-    this.mayArmFault(life, 6, 16)
-    for (let count = pick(bench.random, [1, 1, 2]); count > 0; count -= 1) life.storage.saveSnapshot(zxid, state)
-    this.append(life)
+    this.mayArmFault(boot, 6, 16)
+    for (let count = pick(bench.random, [1, 1, 2]); count > 0; count -= 1) boot.storage.saveSnapshot(zxid, state)
+    this.append(boot)
     // An election may truncate or replace the history while the snapshot is being written.
-    if (bench.random.below(6) === 0 && life.process.fault === undefined) return this.interrupt(life)
-    await this.settle(life)
-    const isSaved = filesOn(life.process.disk, 'snapshot').some((file) => Zxids.equals(file.zxid, zxid))
-    if (!isSaved && !this.isOver(life) && !life.hasErred) bench.fail('DISK-USE', 'does not write a snapshot')
+    if (bench.random.below(6) === 0 && boot.process.fault === undefined) return this.interrupt(boot)
+    await this.settle(boot)
+    const isSaved = filesOn(boot.process.disk, 'snapshot').some((file) => Zxids.equals(file.zxid, zxid))
+    if (!isSaved && !this.isOver(boot) && !boot.hasErred) bench.fail('DISK-USE', 'does not write a snapshot')
   }
 
-  private async interrupt(life: Running): Promise<void> {
-    while (life.process.promised.unsynced.length > 0 && !this.isOver(life)) await this.bench.loop.sleep(0.05)
-    if (!this.isOver(life)) await this.join(life)
+  private async interrupt(boot: Running): Promise<void> {
+    while (boot.process.promised.unsynced.length > 0 && !this.isOver(boot)) await this.bench.loop.sleep(0.05)
+    if (!this.isOver(boot)) await this.join(boot)
   }
 
   /** Records a commit, a floor and a secret. */
-  async record(life: Running): Promise<void> {
+  async record(boot: Running): Promise<void> {
     const { bench } = this
-    const { process, storage } = life
-    this.commit(this.between(this.committed, this.logOf(life)))
+    const { process, storage } = boot
+    this.commit(this.between(this.committed, this.logOf(boot)))
     const { state: database, zxid } = this.committed
     const floor = Zxids.zxid(this.epoch, 1 + zxid.counter)
     const [floors, text] = [new Map([[2, floor]]), `secret of ${Zxids.show(zxid)}`]
     bench.note(`record the commit ${Zxids.show(zxid)}`)
-    storage.recordCommitted({ database, floors, occasion: 'Periodic', unapplied: entriesAfter(this.logOf(life), zxid) })
+    storage.recordCommitted({ database, floors, occasion: 'Periodic', unapplied: entriesAfter(this.logOf(boot), zxid) })
     storage.recordSecret({ value: secret(text), isInUse: true })
-    await this.settle(life)
+    await this.settle(boot)
     const stored = superblockOf(process.disk.restart(loseUnsynced))
     const hasCommit = Zxids.equals(stored?.committed ?? Zxids.ZERO, zxid) && Zxids.equals(storage.recorded, zxid)
     // Only a member has floors.
@@ -467,11 +469,11 @@ class Solo {
   }
 
   /** Another program removes a file. The next record must leave a disk from which the server starts whole (RECV-14). */
-  async lose(life: Running): Promise<void> {
+  async lose(boot: Running): Promise<void> {
     const { bench } = this
     const { random } = bench
-    const { disk, events } = life.process
-    await this.record(life)
+    const { disk, events } = boot.process
+    await this.record(boot)
     // After a truncation, recovery may again read a log that was lost while it was needless.
     if (events.delete('storage.lost') && !this.hasGaps) bench.fail('RECV-14', 'reports the loss of an intact file')
     const needed = [dataFile(SUPERBLOCK), ...neededOn(disk)]
@@ -483,40 +485,40 @@ class Solo {
     else await planDamage(disk, path, { how, permille: random.below(1000) }).apply()
     bench.note(`${how} ${basename(path)} while storage runs`)
     disk.writeBack()
-    await this.record(life)
+    await this.record(boot)
     if (events.delete('storage.lost') !== needed.includes(path))
       bench.fail('RECV-14', needed.includes(path) ? 'misses the loss of a file' : 'reports the loss of a needless file')
     this.hasGaps = !needed.includes(path)
-    await checkMishap(bench, this.sceneOf(life), { what: 'nothing', allowed: ['Whole'] })
+    await checkMishap(bench, this.sceneOf(boot), { what: 'nothing', allowed: ['Whole'] })
   }
 
-  async read(life: Running): Promise<void> {
-    const log = this.logOf(life)
+  async read(boot: Running): Promise<void> {
+    const log = this.logOf(boot)
     const after = this.between(this.bench.logs.empty, log)
     const isComplete =
       !this.hasGaps && (after.zxid.epoch === log.zxid.epoch || !Zxids.isBefore(after.zxid, this.loaded))
-    life.process.events.delete('storage.damaged')
-    await checkRange(this.bench, life.process, life.storage, { after, log: this.between(after, log), isComplete })
-    if (life.process.events.has('storage.damaged') && !this.hasGaps)
+    boot.process.events.delete('storage.damaged')
+    await checkRange(this.bench, boot.process, boot.storage, { after, log: this.between(after, log), isComplete })
+    if (boot.process.events.has('storage.damaged') && !this.hasGaps)
       this.bench.fail('RECV-15', 'calls an intact log damaged')
   }
 
-  async wait(life: Running): Promise<void> {
+  async wait(boot: Running): Promise<void> {
     const { bench, settings } = this
-    const before = life.process.disk.copy()
+    const before = boot.process.disk.copy()
     bench.note('wait for a purge')
     await bench.loop.sleep(PURGE_INTERVAL_MS)
-    await this.settle(life)
+    await this.settle(boot)
     // A purge does not count a snapshot under a name that this process could not load.
-    const hasCountedAll = !this.hasGaps && !life.process.events.has('snapshot.unusable')
-    if (hasCountedAll && !life.hasErred) checkPurged(bench, before, life.process.disk, settings)
+    const hasCountedAll = !this.hasGaps && !boot.process.events.has('snapshot.unusable')
+    if (hasCountedAll && !boot.hasErred) checkPurged(bench, before, boot.process.disk, settings)
   }
 
   /** Tries mishaps on copies of the disk. */
-  async copy(life: Running): Promise<void> {
+  async copy(boot: Running): Promise<void> {
     const { bench } = this
     for (let count = 0; count < 3; count += 1) {
-      const scene = this.sceneOf(life)
+      const scene = this.sceneOf(boot)
       const mishap = await pick(bench.random, MISHAPS)(scene)
       if (mishap === undefined) continue
       bench.note(`on a copy, ${mishap.what}`)
@@ -524,7 +526,7 @@ class Solo {
     }
   }
 
-  private sceneOf({ process }: Life): Scene {
+  private sceneOf({ process }: Boot): Scene {
     const { bench, hasGaps, oldSuperblock, settings } = this
     // A standalone server may apply its whole log at its start.
     if (settings.decidesAlone) bench.logs.deliver(process.promised.durable.log)
@@ -534,26 +536,26 @@ class Solo {
 
   // --- Losses that the next leader repairs
 
-  private async damage(life: Running): Promise<Remains> {
+  private async damage(boot: Running): Promise<Crashed> {
     const { bench } = this
-    const scene = this.sceneOf(life)
+    const scene = this.sceneOf(boot)
     const mishap = await pick(bench.random, DAMAGES)(scene)
-    if (mishap === undefined) return this.crash(life)
+    if (mishap === undefined) return this.crash(boot)
     bench.note(`on a copy, ${mishap.what}`)
     const { disk, outcome } = await checkMishap(bench, scene, mishap)
-    if (outcome === 'Whole') return this.crash(life)
+    if (outcome === 'Whole') return this.crash(boot)
     bench.note('continue with that copy')
-    return this.awaitRepair(life, disk, mishap.harm ?? 'Flaw')
+    return this.awaitRepair(boot, disk, mishap.harm ?? 'Flaw')
   }
 
-  private async suspect(life: Running): Promise<Remains> {
+  private async suspect(boot: Running): Promise<Crashed> {
     this.bench.note('mark the history as suspect')
-    life.storage.markSuspect()
-    await this.settle(life)
-    return this.awaitRepair(life, life.process.disk.restart(loseUnsynced), 'None')
+    boot.storage.markSuspect()
+    await this.settle(boot)
+    return this.awaitRepair(boot, boot.process.disk.restart(loseUnsynced), 'None')
   }
 
-  private awaitRepair({ process }: Life, disk: SimulatedDisk, harm: Harm): Remains {
+  private awaitRepair({ process }: Boot, disk: SimulatedDisk, harm: Harm): Crashed {
     this.damaged = { disk: disk.copy(), harm }
     this.hasGaps = false
     return { disk, promised: { durable: { ...process.promised.durable, loss: { kind: 'Unknown' } }, unsynced: [] } }

@@ -5,11 +5,11 @@ import { apply } from '../../../../src/service/apply.js'
 import { SUPERBLOCK } from '../../../../src/storage/files/names.js'
 import { isSameValue } from '../../../world/equality.js'
 import { superblockOf } from '../../ensemble/damage.js'
-import { INITIALIZE } from '../../ensemble/installation.js'
+import { dataFile, INITIALIZE } from '../../ensemble/installation.js'
 import { loseUnsynced, type SimulatedDisk } from '../../system/disk.js'
 import type { Harm, PromisedDisk, Recovered } from '../contract/promised-disk.js'
 import { findBrokenPromise, findMisreportedLoss } from '../contract/promised-disk.js'
-import { dataFile, filesOn, findDestroyed, historyOn } from './directory.js'
+import { filesOn, findDestroyed, historyOn } from './directory.js'
 import type { Mishap, Scene, StartResult } from './mishaps.js'
 import { type Bench, StorageProcess } from './storage-process.js'
 
@@ -68,7 +68,7 @@ const checkState = (bench: Bench, promised: PromisedDisk, found: Recovered, { bl
     bench.fail('HOST-8', `starts with the loss ${JSON.stringify(loss)} instead of ${JSON.stringify(blank)}`)
 }
 
-/** Files that a server does not use may be the last copy of a write (RECV-15.2). */
+/** Describes a wrong file after a start. Unused files must stay, as they may hold a write's last copy (RECV-15.2). */
 const findWrongFiles = (
   outcome: StartResult,
   { blank, mayDefer = false }: Mishap,

@@ -27,7 +27,7 @@ export interface Bench {
   readonly random: Random
   readonly logs: Logs
   readonly patch: StoragePatch
-  /** Adds a step to the story of the solo run. */
+  /** Adds a step to those that a violation shows. */
   readonly note: (step: string) => void
   /** Ends the solo run with a violation. `what` continues the word "storage". */
   readonly fail: (clause: string, what: string) => never
