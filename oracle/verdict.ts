@@ -81,26 +81,26 @@ export interface Place {
 export const showPlace = ({ source, unit, position }: Place): string =>
   unit === 'line' ? `${source}:${position}` : `${source}, ${unit} ${position}`
 
-const NOTHING: Coverage = { grain: [], counts: new Map() }
+export const NO_COVERAGE: Coverage = { grain: [], counts: new Map() }
 
 /** Returns an inconclusive verdict with one reason and no coverage. */
 export const inconclusive = (reason: string): Inconclusive => ({
   kind: 'Inconclusive',
   reasons: [reason],
-  coverage: NOTHING,
+  coverage: NO_COVERAGE,
 })
 
 /** Returns a verdict that only lists parts of the evidence as not checked. Combine it with the verdict on the rest. */
 export const unchecked = (parts: readonly string[]): Consistent => ({
   kind: 'Consistent',
-  coverage: { ...NOTHING, ...(parts.length > 0 && { notChecked: parts }) },
+  coverage: { ...NO_COVERAGE, ...(parts.length > 0 && { notChecked: parts }) },
 })
 
 /** Downgrades a violation to an inconclusive verdict. `missing` describes the evidence needed to confirm it. */
 export const unconfirmed = ({ what, evidence }: Violation, missing: readonly string[]): Inconclusive => {
   const last = evidence.at(-1)
   const finding = `not confirmed${last === undefined ? '' : ` (${showPlace(last.place)})`}: ${what}`
-  return { kind: 'Inconclusive', reasons: [...new Set(missing), finding], coverage: NOTHING }
+  return { kind: 'Inconclusive', reasons: [...new Set(missing), finding], coverage: NO_COVERAGE }
 }
 
 /** Combines verdicts. Returns the first violation if there is one, and otherwise merges the reasons and coverage. */
@@ -109,7 +109,7 @@ export const all = (verdicts: readonly Verdict[]): Verdict => {
   if (violation !== undefined) return violation
   const coverage = verdicts.reduce(
     (sum, verdict) => (verdict.kind === 'Violation' ? sum : mergeCoverage(sum, verdict.coverage)),
-    NOTHING,
+    NO_COVERAGE,
   )
   const reasons = verdicts.flatMap((verdict) => (verdict.kind === 'Inconclusive' ? verdict.reasons : []))
   if (reasons.length > 0) return { kind: 'Inconclusive', reasons: [...new Set(reasons)], coverage }

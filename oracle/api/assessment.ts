@@ -64,7 +64,9 @@ export const assess = (run: ApiRun, known: KnownDifferences): Assessment => {
     ...run,
     differences,
     notChecked: [...unsupportedIn(run), ...hidden, ...run.notChecked],
-    unexpected: violations.filter((difference) => !isKnown(known, difference)).map((each) => withSpread(known, each)),
+    unexpected: violations
+      .filter((difference) => !isKnown(known, difference))
+      .map((each) => withNewScenario(known, each)),
     expected,
     absent: [...known].flatMap(([id, scenarios]) =>
       wasSought(scenarios) && !run.differences.some((difference) => difference.id === id) ? [id] : [],
@@ -78,7 +80,7 @@ const unsupportedIn = ({ unsupported }: ApiRun): readonly NotChecked[] =>
 
 const hiddenBy = ({ id }: Difference): NotChecked => ({ what: `other causes of ${id}`, why: '--expect lists this id' })
 
-/** Wrong results have any number of causes, and leave the stats, watches and syncs of the clients without a check. */
+/** Returns a reason if the known difference is wrong results of the clients, which leave their other checks undone. */
 const blockedBy = ({ id }: Difference): readonly string[] =>
   id === `${CLIENTS}/results` ? [`the known ${id} can hide any other bug. Fix it, or pass --skip ${CLIENTS}`] : []
 
@@ -91,8 +93,8 @@ export const beyondReach = (addresses: number): readonly NotChecked[] => [
   { what: 'SASL, quotas, reconfig, read-only mode and four-letter commands', why: 'no scenario covers them' },
 ]
 
-/** Says where a listed difference is new, because its example may be one of the listed occurrences. */
-const withSpread = (known: KnownDifferences, difference: Difference): Difference => {
+/** If a known difference occurs in an unlisted scenario, names that scenario, because the example may be a listed one. */
+const withNewScenario = (known: KnownDifferences, difference: Difference): Difference => {
   const [first] = unlistedIn(known, difference)
   if (first === undefined) return difference
   const scenarios = [...new Set([scenarioOf(first), ...difference.scenarios])]

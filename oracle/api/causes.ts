@@ -46,7 +46,7 @@ export const mergeDifferences = (differences: readonly Difference[]): readonly D
 export const findingsIn = (transcript: Transcript): readonly Located[] =>
   joinEphemerals(compare(transcript).map((finding) => ({ ...finding, transcript })))
 
-/** If a closed session's ephemeral node still exists, that explains every difference that follows a closeSession. */
+/** If a closed session's ephemeral node still exists, gives that one cause to all findings that follow a closeSession. */
 const joinEphemerals = (findings: readonly Located[]): readonly Located[] => {
   const followsClose = ({ transcript, step, topic }: Located): boolean =>
     !isHabit(topic) &&

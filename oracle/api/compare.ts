@@ -217,7 +217,7 @@ interface Context extends Extract<ScenarioStep, { readonly kind: 'reply' }> {
   readonly stats: StatPair[]
 }
 
-/** A read needs a zxid too. Otherwise a client that only reads may reconnect to a server with an older state. */
+/** Finds a header's zxid that is older than a stat in the reply. The client could then reconnect to an older state. */
 const compareHeader = (step: number, request: Request, { fields, zxid }: DecodedReply): Findings => {
   const seen = statsIn(fields).flatMap(({ mzxid, pzxid }) => [mzxid, pzxid].map((each) => BigInt(textIn(each))))
   const later = seen.find((each) => each > zxid)
@@ -295,7 +295,7 @@ const compareResults = (context: Context, expected: Fields, actual: Fields): Fin
   return request.op === 'multi' && decisive !== undefined && decisive.length > 0 ? decisive : results.flat()
 }
 
-/** Variants of one operation usually share their code, and so their faults. */
+/** Findings name a variant by its basic operation, because both usually share their code, and so their faults. */
 const BASE_OPERATIONS: Readonly<Record<string, string>> = {
   create2: 'create',
   getChildren2: 'getChildren',

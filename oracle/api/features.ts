@@ -140,7 +140,7 @@ export const interpretProbes = (transcripts: readonly Transcript[]): Probe => {
 
 export const isOutage = ({ id }: Pick<Difference, 'id'>): boolean => /^(?:crash|hang)\./.test(id)
 
-/** Several unsupported opcodes that crash the server have one cause. */
+/** Merges the crashes at several unsupported opcodes, because they have one cause. */
 const mergeOutages = (outages: readonly Difference[]): readonly Difference[] => {
   const crashes = outages.filter(({ id }) => Object.keys(PROBES).some((feature) => id === `crash.${feature}`))
   const [first] = crashes

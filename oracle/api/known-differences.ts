@@ -39,7 +39,10 @@ export const scenarioOf = (occurrence: string): string => occurrence.replace(/ \
 const traitsIn = (occurrence: string): readonly string[] =>
   occurrence.startsWith(`${GENERATED} [`) ? occurrence.slice(GENERATED.length + 2, -1).split('+') : []
 
-/** A generated program may keep traits that it does not need. It lists none if the time for shrinking has ended. */
+/**
+ * True if a listed occurrence accepts the observed one. A generated program may have more traits than are listed, or
+ * none if the time for shrinking has ended.
+ */
 const covers = (listed: string, observed: string): boolean => {
   if (scenarioOf(listed) !== GENERATED || scenarioOf(observed) !== GENERATED) return listed === observed
   return observed === GENERATED || traitsIn(listed).every((trait) => traitsIn(observed).includes(trait))

@@ -122,7 +122,7 @@ const requestsOf = ({ steps }: Scenario): readonly Request[] =>
   steps.flatMap((step) => (step.kind === 'send' ? [step.request] : []))
 
 /** True if a scenario does something that neither generated programs nor the concurrent clients do. */
-export const isOdd = (scenario: Scenario): boolean =>
+export const isUnusual = (scenario: Scenario): boolean =>
   isInvalid(scenario.name) ||
   isTimed(scenario) ||
   scenario.name.startsWith('values: ') ||
@@ -132,7 +132,7 @@ export const isOdd = (scenario: Scenario): boolean =>
 const needsOf = (scenario: Scenario): readonly string[] => {
   const hasAcls = requestsOf(scenario).flatMap(operationsOf).some(hasRestrictedAcl)
   const features = featuresOf(scenario).filter((feature) => !COMMON.test(feature))
-  return [...new Set(features), ...(hasAcls ? ['ACLs'] : []), ...(isOdd(scenario) ? ['odd requests'] : [])]
+  return [...new Set(features), ...(hasAcls ? ['ACLs'] : []), ...(isUnusual(scenario) ? ['odd requests'] : [])]
 }
 
 /** The errors that a failed multi reports for the operations that did not fail. */

@@ -9,7 +9,7 @@ import * as SortedMaps from '../../src/collections/sorted-map.js'
 import * as Trees from '../../src/service/tree.js'
 import * as Watches from '../../src/service/watch.js'
 import type { Caller, Reference } from './reference.js'
-import { deservedErrors, errorsIn, execute, identitiesOf, withIdentities } from './reference.js'
+import { applicableErrors, errorsIn, execute, identitiesOf, withIdentities } from './reference.js'
 import { GENERATED } from './result.js'
 import type { Fields, Operation, Scenario, ScenarioStep } from './scenario.js'
 import {
@@ -113,7 +113,7 @@ const start = (): State => {
   return { ...state, steps: [], reference: execute(state.reference, { on: 1, sessionId: 1n }, root).reference }
 }
 
-/** Returns undefined if the action is not safe. */
+/** Returns undefined if the action leaves a state that is not predictable. */
 const perform = (before: State, action: Action): State | undefined => {
   const { client, request } = action
   const caller = before.clients[client]
@@ -123,7 +123,7 @@ const perform = (before: State, action: Action): State | undefined => {
   const state = isPipelined ? before : awaitAll(before)
   if (request.op === 'cut') return cut(state, client, caller)
   const next = send(state, caller, resolve(state, request))
-  if (!isSafe(next)) return undefined
+  if (!isPredictable(next)) return undefined
   return request.op === 'closeSession' ? { ...next, clients: { ...next.clients, [client]: undefined } } : next
 }
 
@@ -131,8 +131,8 @@ const CONTAINER = 4
 const LOOPBACK = addressId('127.0.0.1')
 const ALL_IDENTITIES = [LOOPBACK, ...LOGINS.flatMap(identitiesOf)]
 
-/** A server may delete an emptied container at any time. And the cleanup must be able to delete every child. */
-const isSafe = ({ reference, created }: State): boolean =>
+/** False if a container is emptied, so that a server may delete it at any time, or if an ACL would block the cleanup. */
+const isPredictable = ({ reference, created }: State): boolean =>
   [...new Map(created.map(({ path, flags }) => [path, flags]))].every(([path, flags]) => {
     const node = Trees.find(reference.database.tree, path)
     if (node === undefined) return true
@@ -162,7 +162,7 @@ const send = (state: State, caller: Caller, request: Request): State => {
   const { reference, notifications, ...result } = execute(state.reference, caller, request)
   const reply = mapStats({ err: errorNameOf(result.error), ...(result.body && bodyFields(result.body)) }, symbolic)
   const failed = errorsIn(result).findIndex((error) => error !== errorCode.OK)
-  const otherErrors = failed < 0 ? [] : deservedErrors(state.reference, caller, request, failed).map(errorNameOf)
+  const otherErrors = failed < 0 ? [] : applicableErrors(state.reference, caller, request, failed).map(errorNameOf)
   const hasAccessChanged = operationsOf(request).map((each) => dependsOnSetAcl(state, caller, each))
   const events = notifications.map(
     ({ connection, ...event }): ScenarioStep => ({ ...event, on: connection, kind: 'event', cause: step }),
@@ -192,7 +192,7 @@ const dependsOnSetAcl = ({ reference, former }: State, { on }: Caller, operation
   return new Set(nodes.map(({ acl }) => isAllowed(acl, access.needed, reference.ids[on] ?? []))).size > 1
 }
 
-/** A zxid of the reference is its own number, and a session's id is the number of its first connection. */
+/** Replaces a stat's zxids, times and owner with symbols. A session's id is the number of its first connection. */
 const symbolic = (stat: Fields): Fields => {
   const owner = textIn(stat['ephemeralOwner'])
   return { ...withSymbols(stat, Number), ephemeralOwner: owner === '0' ? 0 : `session-${owner}` }
@@ -200,7 +200,7 @@ const symbolic = (stat: Fields): Fields => {
 
 // --- connections
 
-/** The client first reads, so that it has all earlier events and the latest zxid. */
+/** Closes a client's connection, after a read that gives the client all earlier events and the latest zxid. */
 const cut = (state: State, client: number, caller: Caller): State => {
   const { reference, steps, ...rest } = awaitAll(send(state, caller, { op: 'getData', path: ROOT, watch: false }))
   return {

@@ -128,7 +128,7 @@ export const errorsIn = ({ error, body }: RequestResult): readonly ErrorCode[] =
  * Returns all errors that apply to the failed operation at `index`. ZooKeeper reports only the first, so this function
  * corrects the ACL, the permission and the version in turn, to reveal the next.
  */
-export const deservedErrors = (
+export const applicableErrors = (
   reference: Reference,
   caller: Caller,
   request: Request,

@@ -93,8 +93,8 @@ export const diagnose = (
 }
 
 /**
- * Returns whether a cause probably explains another. A bug has many symptoms, and it recurs in every round that has its
- * conditions. The simplest of these rounds therefore identifies the bug.
+ * Returns whether the first cause probably explains the second: it concerns the same part or the results, and its round
+ * has only conditions that the other round has too. A bug recurs in every round that has its conditions.
  */
 export const explains = ({ scope }: Cause, { scope: other }: Cause): boolean =>
   scope !== undefined &&

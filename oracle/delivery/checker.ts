@@ -8,6 +8,7 @@
  * Together, the properties say that all servers deliver prefixes of one sequence that is sorted by zxid. A server that
  * goes from zxid a to zxid b therefore claims that no server ever delivers a transaction between a and b.
  */
+import { firstIndex } from '../../model/consistency/lists.js'
 import type { ServerId } from '../../src/core/configuration.js'
 import type { Epoch, Zxid } from '../../src/core/zxid.js'
 import * as Zxids from '../../src/core/zxid.js'
@@ -306,12 +307,5 @@ const propertyOfSkip = (skipped: Delivered, next: Delivered): keyof typeof CLAUS
 }
 
 /** Returns the number of transactions before `zxid` in a sorted sequence. */
-const countBefore = (sequence: readonly Delivered[], zxid: Zxid): number => {
-  let [low, high] = [0, sequence.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (Zxids.isBefore(sequence[middle]?.first.zxid ?? zxid, zxid)) low = middle + 1
-    else high = middle
-  }
-  return low
-}
+const countBefore = (sequence: readonly Delivered[], zxid: Zxid): number =>
+  firstIndex(sequence, ({ first }) => !Zxids.isBefore(first.zxid, zxid))

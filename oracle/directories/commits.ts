@@ -22,7 +22,7 @@ export interface KnownCommit {
 }
 
 /** Returns all known lower bounds on the commit point, each with its evidence. */
-export const knownCommits = (ensemble: EnsembleFiles): readonly KnownCommit[] => [
+const knownCommits = (ensemble: EnsembleFiles): readonly KnownCommit[] => [
   ...statedCommits(ensemble),
   ...initialHistory(ensemble.servers),
 ]
@@ -51,7 +51,6 @@ const initialHistory = (servers: readonly ServerFiles[]): readonly KnownCommit[]
   const epoch = newestProposal(servers)?.record.zxid.epoch
   const known = servers.flatMap((files) => {
     const { base, runs } = files.lineage
-    // A run is one epoch's records. Without an earlier run, `base` is the zxid before the log's first record.
     const previous = runs.at(-2)?.last.zxid ?? base
     const first = runs.at(-1)?.first
     if (first === undefined || first.zxid.epoch !== epoch) return []
@@ -168,7 +167,7 @@ const checkDurability = (ensemble: EnsembleFiles, committed: KnownCommit): Viola
   }
 }
 
-export interface SafeEnd {
+export interface LastKnownCommit {
   readonly zxid: Zxid
   /** Whether a quorum stores the transaction. */
   readonly held: ReturnType<typeof quorumHolds>
@@ -176,7 +175,7 @@ export interface SafeEnd {
 }
 
 /** Returns the highest zxid that is known to be committed, or undefined if there is none. */
-export const safeEnd = (ensemble: EnsembleFiles): SafeEnd | undefined => {
+export const lastKnownCommitOf = (ensemble: EnsembleFiles): LastKnownCommit | undefined => {
   const committed = knownCommits(ensemble).map(({ zxid }) => zxid)
   if (committed.length === 0) return undefined
   const zxid = committed.reduce(Zxids.max)

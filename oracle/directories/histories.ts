@@ -3,7 +3,7 @@ import { votersOf } from '../../src/core/quorum.js'
 import * as Zxids from '../../src/core/zxid.js'
 import type { Coverage, Verdict } from '../verdict.js'
 import { unconfirmed } from '../verdict.js'
-import { checkCommits, safeEnd } from './commits.js'
+import { checkCommits, lastKnownCommitOf } from './commits.js'
 import type { EnsembleFiles } from './ensemble-files.js'
 import { missingVoters } from './ensemble-files.js'
 import { matchHistories } from './matching.js'
@@ -48,7 +48,7 @@ export const checkServerHistories = (ensemble: EnsembleFiles): Verdict => {
   ])
 }
 
-/** A check that holds across different moments is valid. One that fails may have overlapped with an election. */
+/** Checks running servers. A violation needs evidence that stays valid if an election happened between two reads. */
 const checkLive = (ensemble: EnsembleFiles): Verdict => {
   const asIfStopped = compare({ ...ensemble, timing: 'Stopped' })
   if (asIfStopped.kind !== 'Violation') return asIfStopped
@@ -65,7 +65,6 @@ const hasNoLog = ({ contents }: ServerFiles): boolean => contents.length === 0
 const reliablePart = (files: ServerFiles): ServerFiles => {
   const isPartial = files.isPartial || hasNoLog(files)
   const { broken, runs } = files.lineage
-  // `broken` is the first record that is out of sequence. Compare its file with that of the last valid record.
   const isWithinFile = broken?.record.file === runs.at(-1)?.last.file
   const lineage = { ...files.lineage, broken: isWithinFile ? broken : undefined }
   return { ...files, isPartial, lineage, acceptedEpoch: undefined, currentEpoch: undefined }
@@ -86,7 +85,6 @@ const compare = (ensemble: EnsembleFiles): Verdict => {
   for (const [index, one] of servers.entries())
     for (const other of servers.slice(index + 1)) {
       const match = matchHistories(ensemble, one, other)
-      // An object is a violation. The other results are strings.
       if (typeof match === 'object') return match
       if (match === 'Equal') pairs += 1
       else
@@ -116,7 +114,7 @@ const gaps = (ensemble: EnsembleFiles): readonly string[] => {
   for (const { server, name } of servers)
     if (server === undefined && quorums !== undefined)
       reasons.push(`${name} has no myid file, so it does not count toward any quorum`)
-  const lastKnownCommit = safeEnd(ensemble)
+  const lastKnownCommit = lastKnownCommitOf(ensemble)
   if (lastKnownCommit?.held === 'Maybe')
     reasons.push(
       `cannot confirm that a quorum stores the committed transaction ${Zxids.show(lastKnownCommit.zxid)}, ` +
@@ -127,7 +125,7 @@ const gaps = (ensemble: EnsembleFiles): readonly string[] => {
 
 /** Summarizes what was checked. `pairs` is the number of server pairs whose histories were compared. */
 const coverageOf = (ensemble: EnsembleFiles, pairs: number): Coverage => {
-  const lastKnownCommit = safeEnd(ensemble)
+  const lastKnownCommit = lastKnownCommitOf(ensemble)
   const voters = ensemble.quorums === undefined ? [] : votersOf(ensemble.quorums)
   return {
     grain: CHECKED_PROPERTIES,

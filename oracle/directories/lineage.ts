@@ -44,17 +44,8 @@ export interface Lineage {
  */
 export type RecordStatus = 'New' | 'Known' | 'Broken'
 
-export interface LineageReader {
-  readonly add: (zxid: Zxid, file: string, offset: number) => RecordStatus
-  /** Signals that unreadable records precede the next record. */
-  readonly interrupt: () => void
-  readonly end: () => Lineage
-}
-
-/** Returns a reader for one server's records. `labels` are the zxids of its snapshots in ascending order. */
-export const readLineage = (labels: readonly Zxid[]): LineageReader => new LineageBuilder(labels)
-
-class LineageBuilder implements LineageReader {
+/** Reads one server's records. `labels` are the zxids of its snapshots in ascending order. */
+export class LineageReader {
   private base: Zxid
   private runs: { first: RecordLocation; last: RecordLocation }[] = []
   /** The number of records in `runs`. */
@@ -86,6 +77,7 @@ class LineageBuilder implements LineageReader {
     return 'New'
   }
 
+  /** Signals that unreadable records precede the next record. */
   interrupt(): void {
     this.isInterrupted = true
   }
@@ -98,9 +90,11 @@ class LineageBuilder implements LineageReader {
     return { base: this.base, runs: this.runs, broken: this.broken, replaced: this.replaced }
   }
 
-  /** Returns the base of a new history that starts at `next`, or undefined if `next` continues the current one. */
+  /**
+   * Returns undefined if `next` continues the history, the base of a new history if a snapshot or unreadable records
+   * lie before it, and `Broken` if nothing explains the jump to it.
+   */
   private newBaseBefore(next: Zxid): Zxid | 'Broken' | undefined {
-    // Unreadable records break the chain, so a new history starts after them.
     if (this.isInterrupted) return before(next)
     if (this.previous === undefined) return initialBase(next, this.labels)
     return newBaseBetween(this.previous, next, this.labels)

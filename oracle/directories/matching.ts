@@ -63,7 +63,7 @@ const matchBelow = (
   epoch: Epoch | undefined,
 ): readonly Match[] => {
   if (epoch === undefined) return []
-  // A base is the zxid before a log's first record. Only the records after both bases can be compared.
+  // Only the records that follow the start of both logs can be compared.
   const laterBase = Zxids.max(one.lineage.base, other.lineage.base)
   // One log starts in `epoch` or later, so no earlier epoch is left to compare. Report only whether the logs overlap.
   if (laterBase.epoch >= epoch)

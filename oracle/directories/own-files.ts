@@ -15,7 +15,6 @@ const brokenHistory = (files: ServerFiles): Violation | undefined => {
   const { broken } = files.lineage
   if (broken === undefined) return undefined
   const { previous, record } = broken
-  // `record` is the first one out of sequence. It either skips zxids (H3) or fails to increase (H1).
   const isGap = Zxids.isAfter(record.zxid, previous)
   return {
     kind: 'Violation',
@@ -62,7 +61,6 @@ const unpromisedRecord = (files: ServerFiles): Violation | undefined => {
   const { acceptedEpoch, lineage } = files
   const end = endOf(lineage)
   if (acceptedEpoch === undefined || end.epoch <= acceptedEpoch.epoch) return undefined
-  // Cite the first record of the newest epoch in the log.
   const record = lineage.runs.at(-1)?.first
   return {
     kind: 'Violation',

@@ -30,7 +30,7 @@ export const partsThatDiffer = (one: StateDigest, other: StateDigest): readonly 
 ]
 
 /** Returns order-independent checksums of a database. Excludes the server-local nodes under `/zookeeper/`. */
-export const stateDigestOf = (database: Database): StateDigest => {
+const stateDigestOf = (database: Database): StateDigest => {
   let accessLists = 0
   for (const [path, { acl }] of Trees.subtree('', database.tree.root)) {
     if (isLocal(path)) continue

@@ -1,7 +1,4 @@
-/**
- * Checks a client history against the consistency model.
- * The history parser (reader.ts) supplies `reading`. A move is one step of the search for a valid order of writes.
- */
+/** Checks a client history, as reader.ts has parsed it, against the consistency model. */
 import {
   checkWithZxids,
   checkWithSomeZxids,
@@ -24,7 +21,10 @@ import type { CitedLine, ParsedHistory } from './reader.js'
 import { historyOf } from './reader.js'
 import { findUnrecordedState } from './unrecorded-state.js'
 
-/** The default step limit for the search that resolves unknown outcomes and missing zxids. */
+/**
+ * The default limit on the moves of the search for an order of writes, which resolves unknown outcomes and missing
+ * zxids.
+ */
 export const MAXIMUM_MOVES = 1_000_000
 
 /**

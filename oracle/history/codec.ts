@@ -38,24 +38,12 @@ const MAX_SIGNED = 0x7fff_ffff
 
 /** Returns a codec for strings that match the pattern. `name` appears in error messages. */
 const matching = (name: string, pattern: RegExp): t.Type<string> =>
-  new t.Type(
-    name,
-    (value): value is string => typeof value === 'string' && pattern.test(value),
-    (value, context) =>
-      typeof value === 'string' && pattern.test(value) ? t.success(value) : t.failure(value, context),
-    t.identity,
-  )
+  fromGuard(name, (value): value is string => typeof value === 'string' && pattern.test(value))
 
 const MAX_NAME = 100
 const MAX_PATH = 10_000
 
-const timestamp = new t.Type<number>(
-  'a number',
-  (value): value is number => typeof value === 'number' && Number.isFinite(value),
-  (value, context) =>
-    typeof value === 'number' && Number.isFinite(value) ? t.success(value) : t.failure(value, context),
-  t.identity,
-)
+const timestamp = fromGuard('a number', (value): value is number => Number.isFinite(value))
 const session = matching(
   `a session: 0x and up to 16 hexadecimal digits, or a name of at most ${MAX_NAME} characters`,
   /^(?:0x[\da-f]{1,16}|(?!0x)[^]{1,100})$/,
@@ -136,7 +124,7 @@ const result = record<HistoryResult>('a result', {
 
 const sessionFields = { at: optional(timestamp), session }
 
-export const historyEvent = taggedUnion<HistoryEvent, 'event'>('a history event', 'event', {
+const historyEvent = taggedUnion<HistoryEvent, 'event'>('a history event', 'event', {
   history: {
     version: t.literal(1, '1, the only supported format version'),
     records: optional(

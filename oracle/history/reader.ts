@@ -253,7 +253,7 @@ const addOutcome = (reading: ParsedHistory, event: EventOf<'unknown' | 'unsent'>
     chain((invocation) => addCall(reading, invocation, outcome)),
   )
 
-/** Omits sync requests, because the checkers handle them separately. */
+/** Converts a request to a call. A sync gives none, because the checkers handle syncs separately. */
 const callsOf = ({ operation, ...invocation }: Invocation, outcome: CallOutcome): readonly Call[] =>
   operation.op === 'sync' ? [] : [{ ...invocation, operation: operationOf(operation), outcome }]
 
@@ -298,11 +298,7 @@ const keepResponse = (reading: ParsedHistory, invocation: Invocation, { line, zx
   return addCall(reading, invocation, { kind: 'ok', returned: line, zxid: zxid ?? ZERO, result })
 }
 
-/**
- * Records a call's outcome according to its error code (errors.ts). The model must reproduce a `modelled` response. A
- * `rejected` request had no effect. `ABANDONED` is an unknown outcome: the request may still take effect. Anything in
- * `reading.unchecked` makes the verdict at best inconclusive.
- */
+/** Records a call's outcome according to the `Meaning` of its error code. */
 const interpret = (
   reading: ParsedHistory,
   invocation: Invocation,

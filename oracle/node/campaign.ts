@@ -19,7 +19,7 @@ import { STAGE } from '../../simulation/schedules/stages.js'
 
 /** One schedule in this many runs twice, starting with the first. So does each failing one. */
 const REPEAT_INTERVAL = 32
-/** In the last stage, the last of this many schedules is a short episode. */
+/** In the last stage, one schedule in this many is a short one that aims its faults at a single situation. */
 export const AIMED_INTERVAL = 3
 
 interface NodeCampaignOptions {

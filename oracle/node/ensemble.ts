@@ -91,7 +91,7 @@ export class Ensemble {
   private readonly readResponse: ReturnType<typeof makeResponseReader>
   /** The event that the clock has just produced. Handling it is asynchronous, so the clock cannot do that. */
   private readonly due: (readonly [ServerId, NodeEvent])[] = []
-  /** The server of each step that has reached a milestone. */
+  /** For each kind of moment at which a schedule can aim a fault, the server of each such step so far. */
   private readonly reached: Record<Milestone, ServerId[]> = {
     diskStep: [],
     writes: [],
@@ -165,7 +165,7 @@ export class Ensemble {
     else this.network.inject(command, this.servers)
   }
 
-  /** Must precede each command, including a wait for a milestone. */
+  /** Resets the readers' limit per command. Call it before each command, including a wait for a milestone. */
   beginCommand(): void {
     this.readers?.beginCommand()
   }
@@ -386,7 +386,9 @@ export class Ensemble {
     this.setDiskSpeed(machine, machine.diskFactor)
   }
 
-  /** The fsync in progress ends at the latest when a new one would, so that a stall can end at a chosen moment. */
+  /**
+   * Slows the disk by a factor. The fsync in progress ends no later than a new one would, so a command can end a stall.
+   */
   private setDiskSpeed(machine: Machine, factor: number): void {
     machine.diskFactor = factor
     const finish = machine.process?.finishSync

@@ -83,7 +83,7 @@ export class Narrator {
     return kept.length === effects.length ? kept : [...kept, `and ${effects.length - kept.length} more`]
   }
 
-  /** A shortened text still names the values that it has lost. */
+  /** Formats a message or record. If that is shortened, it still names the violation's values in the omitted part. */
   private show(json: unknown): string {
     const text = showJson(json)
     if (this.detail === 'full' || text.length <= BRIEF_LENGTH) return text
@@ -175,7 +175,7 @@ export class Narrator {
     }
   }
 
-  /** A later record may have revoked a copy. Says nothing if no record shows the value, which may be encoded. */
+  /** Says which disks have ever had the value, even if a later record revoked it. Says nothing if records encode it. */
   private showCopies(value: string): string {
     const holders = [...this.disks].filter(([, { records }]) => this.namedIn(records).includes(value))
     const stored = holders.filter(([, { records, durable }]) => this.namedIn(records.slice(0, durable)).includes(value))

@@ -55,7 +55,7 @@ export const explainUnchecked = (ids: readonly string[]): readonly string[] => {
   ]
 }
 
-/** These violations usually lead to a disagreement, which is easier to understand. A run then waits for progress, to see it. */
+/** True for a violation that usually leads to a disagreement. The run goes on, because that is easier to understand. */
 export const isEarlySign = ({ clause }: Finding): boolean =>
   clause === 'PRIMARY-INTEGRITY' || clause === 'UNIQUE-PRIMARY'
 

@@ -111,7 +111,7 @@ export const makeResponseReader = (size: number): ((line: string) => Either<stri
     )
 }
 
-/** Parsing rounds such an integer, which would silently change a message or a record. */
+/** True if the JSON has an integer of more than 53 bits. Parsing rounds it, which would change a message or record. */
 const hasUnsafeInteger = (json: string): boolean => {
   let isFound = false
   if (/\d{16}/.test(json))

@@ -77,7 +77,7 @@ const showNodeCommand = (command: Command): string => {
   return `submit values ${command.of === 'commit' ? '' : 'at most '}until ${milestone}${command.count === 1 ? '' : `, ${command.count} times`}`
 }
 
-/** Avoids the word "synced", which a learner confuses with "synchronized". */
+/** Describes a crash without the word "synced", which readers confuse with "synchronized". */
 const showCrash = ({ loss, at, ...crash }: Extract<Command, { readonly kind: 'crash' }>): string => {
   const moment = at === undefined ? '' : ` just ${at === 'unsynced' ? 'before' : 'after'} its next write is durable`
   const fate = `, ${loss === 'all' ? 'losing' : 'keeping'} its pending writes, if any`

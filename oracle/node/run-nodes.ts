@@ -54,7 +54,7 @@ export const runNodes = async (
   return second && { ...second, commands: first.commands }
 }
 
-/** A program may write several records at its first start, so a crash must be able to aim at those. */
+/** Returns a leading `crashAtWrite`. It runs before the first start, so that it can hit the records of that start. */
 const beforeStart = (commands: readonly Command[]): readonly Command[] =>
   commands.slice(0, commands[0]?.kind === 'crashAtWrite' ? 1 : 0)
 
@@ -103,8 +103,8 @@ const runCommands = async (ensemble: Ensemble, stage: Stage, schedule: Schedule)
 }
 
 /**
- * A program may acknowledge a value before it delivers it, and even before it has decided the earlier positions. So a
- * value is lost only if it is still missing after two more commits.
+ * Reports an acknowledged value that is still not delivered after two more commits. A program may acknowledge a value
+ * before it delivers it, and even before it has decided the earlier positions.
  */
 const checkNothingLost = async (ensemble: Ensemble): Promise<void> => {
   const findLost = ensemble.claims.watchLosses()

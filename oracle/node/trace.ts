@@ -29,7 +29,7 @@ export const traceOf = (entries: readonly Entry[], values: readonly string[]): R
   return new Set([...shown, ...entries.slice(-1)])
 }
 
-/** A step without effect matters only if its event comes from a disk or another server, or is a start. */
+/** True for a step that only sets timers, after an event from a client, a timer or the server itself. */
 export const isIdle = (entry: Entry): boolean => {
   if (entry.kind !== 'step' || entry.actions.some(({ type }) => type !== 'timer')) return false
   const { event, server } = entry

@@ -141,8 +141,8 @@ const checkAckEpoch = (context: CheckContext, link: Link, message: AckEpoch, eve
 }
 
 /**
- * Checks the state that an ACKEPOCH reports. After an ignored violation, it resumes the check and returns false. The
- * learner has still made its promise, and the leader's next messages would be false alarms without it.
+ * Checks the state that an ACKEPOCH reports. After an ignored violation, returns false and resumes the check, so that
+ * the learner's promise is still recorded. The leader's next messages would otherwise be false alarms.
  */
 const tryReport = (context: CheckContext, learner: ObservedServer, message: AckEpoch): boolean => {
   const reported: ReportedState = {

@@ -4,7 +4,7 @@
  */
 import type { Violation } from '../verdict.js'
 import { evidenceOf } from './describe.js'
-import type { EventDetail, ProtocolEvent } from './event.js'
+import type { ProtocolEvent } from './event.js'
 
 /** A violation before its evidence is added. */
 export interface ViolationReport {
@@ -21,9 +21,6 @@ export interface IgnoredViolations {
   readonly first: Violation
   readonly count: number
 }
-
-/** Returns whether to ignore a violation because the message arrived on a connection that its sender has replaced. */
-const isExempt = (detail: EventDetail): boolean => detail.kind === 'ReceivedLate'
 
 export class Violations {
   /** The first violation, which ends the check. */
@@ -42,7 +39,6 @@ export class Violations {
     return this.violation !== undefined || this.isSkipped
   }
 
-  /** Sets the current event. */
   at(event: ProtocolEvent): void {
     this.current = event
     this.isSkipped = false
@@ -56,13 +52,14 @@ export class Violations {
   }
 
   /**
-   * Reports a violation at the current event. It ends the check, unless it is exempt or its first clause is in
+   * Reports a violation at the current event. It ends the check, unless its message was late or its first clause is in
    * `except`.
    */
   refute(found: ViolationReport): void {
     const { current } = this
     if (this.isOver || current === undefined) return
-    if (isExempt(current.detail)) {
+    // A message on a connection that its sender has replaced proves nothing about the sender's present state.
+    if (current.detail.kind === 'ReceivedLate') {
       this.isSkipped = true
       return
     }

@@ -6,6 +6,7 @@ import type { Assessment } from '../api/assessment.js'
 import type { CheckOutcome, Difference, NotChecked, ScenarioResult } from '../api/result.js'
 import { showScenarios } from '../api/result.js'
 import type { Coverage, Verdict, Violation } from '../verdict.js'
+import { NO_COVERAGE } from '../verdict.js'
 import type { ClauseDescriptions } from './descriptions.js'
 import type { CheckResult } from './results.js'
 import { sanitizeResult } from './sanitize.js'
@@ -18,7 +19,6 @@ export interface ApiReport extends Assessment {
   readonly adviceOn: (difference: Difference) => Pick<Violation, 'rerun' | 'apacheBug'>
 }
 
-const NO_COVERAGE: Coverage = { grain: [], counts: new Map() }
 const MAX_LINE = 400
 
 /** Returns one result per new violation, one per passed scenario, and one for the remainder of the run. */

@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 
 /** The placeholder for the path of zoo.cfg. */
-export const CONFIG_PLACEHOLDER = '{cfg}'
+const CONFIG_PLACEHOLDER = '{cfg}'
 
 /**
  * Parses a command template. Returns a function that builds the argument list for a given zoo.cfg path, or a Left with

@@ -109,7 +109,7 @@ class PairChecks {
     }
   }
 
-  /** A sync on an Apache ZooKeeper leader can miss a write (docs/findings/README.md), so one server may be stale. */
+  /** Checks that a sync and a read see a write at another server. The leader is exempt (docs/findings/README.md). */
   private async checkSync({ first, second }: Pair, writer: Connection, endMs: number): Promise<Obstacle> {
     const [reader, load] = [await this.connect(second), await this.connect(second)]
     // A server closes its connections when its role changes, so the role is valid for all replies.

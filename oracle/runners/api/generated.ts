@@ -6,7 +6,7 @@ import { isOutage, SESSION_RESUMPTION } from '../../api/features.js'
 import { idOf, PIPELINED_BEHIND_SET_ACL } from '../../api/finding.js'
 import { isHabit } from '../../api/habits.js'
 import { showOccurrence } from '../../api/known-differences.js'
-import { isOdd } from '../../api/omissions.js'
+import { isUnusual } from '../../api/omissions.js'
 import type { Program } from '../../api/prediction.js'
 import { predict, selectActions } from '../../api/prediction.js'
 import { candidates, simplification } from '../../api/programs.js'
@@ -42,10 +42,10 @@ const EXAMPLES_PER_ID = 3
 /** These differences affect one field of a reply, so the rest of a program can still be compared. */
 const LOCAL = /^(?:stat\.|data\.null|reply\.stale|multi\.header)|\.body\//
 
-/** Without a reply to closeSession, every program would have to wait. */
+/** True if later programs need not avoid the difference. Without a reply to closeSession, each would have to wait. */
 const canIgnore = (id: string): boolean => LOCAL.test(id) || (isHabit(id) && id !== 'closeSession.no-reply')
 
-/** The same seed gives the same programs, as long as the server responds in the same way. */
+/** Runs the rounds of programs. The same seed gives the same ones, as long as the server responds in the same way. */
 export const runPrograms = (target: Target, options: GeneratedOptions): Promise<CheckResult> =>
   new Campaign(target, options).run()
 
@@ -72,7 +72,7 @@ class Campaign {
     this.endMs = performance.now() + options.durationMs
     for (const finding of options.transcripts.flatMap(findingsIn)) {
       const { scenario } = finding.transcript
-      if (isOdd(scenario)) continue
+      if (isUnusual(scenario)) continue
       if (canIgnore(idOf(finding))) this.ignored.add(idOf(finding))
       else this.avoid(idOf(finding), traitsOf(scenario.steps.slice(0, finding.step + 1)))
     }
@@ -98,7 +98,7 @@ class Campaign {
     }
   }
 
-  /** The programs take turns in which trait of a combination they lack, so that each trait is still tested. */
+  /** Draws a program that lacks one trait of each avoided combination. That trait rotates, so each is still tested. */
   private draw(index: number): Program {
     const forbidden = [...this.unsupported]
     for (const traits of this.avoided)
@@ -166,7 +166,9 @@ class Campaign {
     return { smallest, isMinimal: !isOver() }
   }
 
-  /** A race or a slow failure keeps traits that it does not need. Later programs avoid an unanswered request. */
+  /**
+   * Reports a difference without traits, because shrinking did not finish. Later programs avoid its unanswered request.
+   */
   private reportUnshrunk(id: string, transcript: Transcript): void {
     this.report(id, transcript, [])
     const unanswered = transcript.entries.find((entry) => entry.kind === 'NoResponse')?.step
@@ -183,7 +185,7 @@ class Campaign {
     this.avoid(id, examples.length < EXAMPLES_PER_ID ? traits : common)
   }
 
-  /** No program can avoid a difference without traits. */
+  /** Keeps later programs from combining these traits. Without any, they can only ignore the difference. */
   private avoid(id: string, traits: readonly Trait[]): void {
     if (traits.length === 0) this.ignored.add(id)
     else if (!this.isAvoided(traits))

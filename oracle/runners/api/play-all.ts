@@ -180,7 +180,7 @@ class Player {
     this.unattributed.push({ ...likeliest, outage })
   }
 
-  /** The connections of a scenario go to one server by default, because another server's reads may be stale. */
+  /** Plays a scenario. Its connections go to one server by default, because another server's reads may be stale. */
   private async attempt(scenario: Scenario): Promise<Attempt> {
     const { servers, dial } = this.target
     // The choice depends only on the scenario, so that `--scenario` repeats a failure at the same server.

@@ -76,7 +76,9 @@ export class Play {
     this.pairs = pairsOf(scenario.steps)
   }
 
-  /** A separate connection does the setup and the teardown. If it fails too, the whole server has failed. */
+  /**
+   * Plays the scenario. A control connection does the setup and teardown. If it fails too, the whole server has failed.
+   */
   async run(): Promise<Played> {
     const control = new Connection(this.dial(), isTimed(this.scenario) ? { timeoutMs: LONG_TIMEOUT_MS } : {})
     const timekeeper = new Timekeeper(control, this.limits, this.stop)
@@ -105,7 +107,10 @@ export class Play {
     await control.end()
   }
 
-  /** A scenario cannot pass unless it has finished, and it cannot fail if a delay can explain the failure. */
+  /**
+   * Returns why the transcript supports no verdict, if so: the scenario did not finish, or a delay explains its
+   * failure.
+   */
   private doubtAbout(transcript: Transcript, timekeeper: Timekeeper): string | undefined {
     const { scenario, entries, outage } = transcript
     const stallMs = timekeeper.stallMs([...this.connections.values()])
@@ -150,7 +155,7 @@ export class Play {
     return control.call(request, this.limits.responseMs)
   }
 
-  /** Repeats the only request that this server is known to support. Any reply will do. */
+  /** Tests whether the server still responds, with the only request that it is known to support. Any reply will do. */
   private async outageOf(control: Connection): Promise<Outage['kind'] | undefined> {
     if ((await this.createRoot(control)) !== undefined) return undefined
     return control.isOpen ? 'hang' : 'crash'

@@ -123,8 +123,8 @@ class RoundRecorder {
   }
 
   /**
-   * A sync on an Apache ZooKeeper leader can miss a write that a follower has acknowledged (docs/findings/README.md).
-   * A client of a leader therefore sends none. A server closes its connections when its role changes.
+   * Returns a test of whether the client may send a sync, which can miss a write at Apache ZooKeeper's leader
+   * (docs/findings/README.md). The role is known only for this connection, which a change of the role closes.
    */
   private async syncPermissionOf(client: RecordedClient): Promise<() => boolean> {
     const { servers, dial, plan } = this.options

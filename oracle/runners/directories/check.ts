@@ -146,7 +146,6 @@ const recordsIn = async (
 /** Checks that each replay matches the digests in its log, and that all replays agree at each common zxid (SM-5). */
 const checkRebuiltStates = async (fileSystem: FileSystem, { outcomes }: States): Promise<Verdict> => {
   for (const outcome of outcomes) {
-    // `wrong` is a transaction whose logged digest differs from the digest of the replayed tree.
     const { wrong } = outcome.replayed
     if (wrong !== undefined)
       return digestViolation(

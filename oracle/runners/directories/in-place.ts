@@ -35,7 +35,10 @@ export const checkInPlace = async (
   })
 }
 
-/** A lock that cannot be examined, as on a read-only volume, shows nothing. The stamps then reveal a running server. */
+/**
+ * True if a server holds a directory's lock. If that cannot be examined, as on a read-only volume, `stampFiles`
+ * decides.
+ */
 const hasLockOwner = async (locations: readonly Location[]): Promise<boolean> => {
   const owners = await Promise.all(locations.map(({ dataDirectory }) => askLockOwner(path.dirname(dataDirectory))))
   return owners.some(({ kind }) => kind === 'Ready' || kind === 'NotReady')

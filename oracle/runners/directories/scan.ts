@@ -24,7 +24,7 @@ import { decodeEpoch } from '../../../src/wire/number-file.js'
 import { decodeTransaction } from '../../../src/wire/transaction.js'
 import { readContents } from '../../directories/contents.js'
 import type { Lineage } from '../../directories/lineage.js'
-import { endOf, readLineage } from '../../directories/lineage.js'
+import { endOf, LineageReader } from '../../directories/lineage.js'
 import type { EpochFile, ServerFiles } from '../../directories/server-files.js'
 import type { Location } from '../../../src/operator/node/location.js'
 import { NAME_BOTH_DIRECTORIES } from '../../../src/storage/inspection/disk.js'
@@ -198,7 +198,7 @@ const scanLogs = async (
   snapshotZxids: readonly Zxid[],
   progress: (bytes: number) => void,
 ): Promise<LogScan> => {
-  const lineage = readLineage(snapshotZxids)
+  const lineage = new LineageReader(snapshotZxids)
   const contents = readContents()
   const files: LogFile[] = []
   const problems: string[] = []
@@ -208,7 +208,6 @@ const scanLogs = async (
     const decoded = decodeTransaction(payload)
     if (isLeft(decoded)) return showWireError(decoded.left)
     const { zxid, transaction } = decoded.right
-    // The lineage tracks the zxids of the history. `Known` means that the record is a duplicate.
     const status = lineage.add(zxid, file, offset)
     if (status === 'New') contents.add(zxid, transaction)
     if (status === 'Known') repeated += 1

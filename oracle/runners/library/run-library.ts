@@ -51,7 +51,7 @@ export const runLibrary = (adapter: Adapter): Promise<void> => {
   }, takeStandardStreams())
 }
 
-/** A crash must also discard the state in modules, such as the pool of random bytes in `uuid` or `nanoid`. */
+/** Makes `require` load modules again, because a crash discards their state too, such as the random bytes in `uuid`. */
 const unloadModules = (cache: NodeJS.Dict<NodeJS.Module>, shared: ReadonlySet<string>): void => {
   for (const [path, module] of Object.entries(cache)) {
     // A native addon cannot be loaded twice.
@@ -63,7 +63,7 @@ const unloadModules = (cache: NodeJS.Dict<NodeJS.Module>, shared: ReadonlySet<st
   }
 }
 
-/** The simulator would take a longer line for a failure, although the library may be correct. */
+/** Encodes a response. One that is too long ends the search without a verdict, because the library may be correct. */
 const lineOf = (actions: readonly NodeAction[]): string => {
   const line = `${JSON.stringify(actions)}\n`
   if (line.length <= MAX_LINE_LENGTH) return line

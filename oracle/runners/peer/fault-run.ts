@@ -279,7 +279,6 @@ class Clients {
       records: ['connections', 'watches'],
       note: `zab conform, seed ${seed}`,
     })
-    // Each server gets one client, and the first servers get the remaining clients.
     const members = [...ensemble.members.values()]
     this.clients = [...members, ...members].slice(0, CLIENTS).map(({ location }) => this.connectTo(location))
     this.workloads = this.clients.map((client, index) => this.run(client, String(index + 1), seed * CLIENTS + index))

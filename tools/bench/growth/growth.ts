@@ -8,7 +8,7 @@ export const SCALE = 10
 export const MAX_GROWTH = 15
 
 /** Smaller figures count as these, because they show a collection or a resize of the heap more than the work. */
-export const NOISE = { cpuMs: 20, peakMiB: 32 } as const
+const NOISE = { cpuMs: 20, peakMiB: 32 } as const
 
 export const CostCodec = t.readonly(t.type({ cpuMs: t.number, peakMiB: t.number }), 'Cost')
 

@@ -1,4 +1,4 @@
-/** Formats the table of growth. */
+/** Formats the table that shows how the time and memory of each feature grow with the size of its input. */
 import { showCount } from '../../../src/text/quantities.js'
 import { alignColumns } from '../../../src/text/tables.js'
 import type { Machine } from '../machine.js'
@@ -15,7 +15,7 @@ const showGrowth = ({ factor, usual }: Growth): readonly string[] => [showCount(
 const cellsOf = (outcome: RowOutcome): readonly string[] =>
   outcome.kind === 'Failed' ? ['failed', '-', '-', '-'] : [outcome.cpuMs, outcome.peakMiB].flatMap(showGrowth)
 
-/** Returns the header and the rows. Only the first row of an interface names it. */
+/** Returns the header and the rows. An untitled column has the growth of its neighbour. Each interface is named once. */
 const tableOf = ({ rows }: GrowthReport): readonly (readonly string[])[] => [
   ['Interface', 'Feature', 'Usual size', 'ms', '', 'MiB', ''],
   ...rows.map((row, index) => [

@@ -7,7 +7,7 @@ import type { Sequence, RecoveryStep } from './steps.js'
 import { initialSituation, showSequence, situationAfter, STEPS, withoutImpossibleSteps } from './steps.js'
 
 /** Long enough for several recoveries, so that each one starts from the files that earlier ones left. */
-export const SEQUENCE_LENGTH = 50
+const SEQUENCE_LENGTH = 50
 /** Recovery has work to do only if histories differ, so small writes are more likely than other steps. */
 const WRITE_WEIGHT = 4
 /** Determines how strongly earlier uses of a triple, and earlier violations at a step, reduce the step's weight. */
@@ -35,7 +35,6 @@ export class SequenceGenerator {
   /** Draws a sequence in which every step is possible. */
   next(): Sequence {
     const voters = pick<Sequence['voters']>(this.random, [3, 5])
-    // Omit each group of faults with probability 1/2.
     const omitted = FAULTS.filter(() => this.random.below(2) === 0).flat()
     const allowed = STEPS.filter((step) => !omitted.includes(step))
     const steps: RecoveryStep[] = []

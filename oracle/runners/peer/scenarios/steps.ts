@@ -65,7 +65,10 @@ export interface Sequence {
 /** The facts that decide which steps are possible. */
 export interface Situation {
   readonly voters: Sequence['voters']
-  /** The subject's role. If it is disconnected, the peers either continue their epoch or need an election. */
+  /**
+   * The subject's role. If it is disconnected, it is `absent` while the peers have a leader, and otherwise
+   * `leaderless`.
+   */
   readonly role: 'leader' | 'follower' | 'absent' | 'leaderless'
   /** Whether the subject has the latest epoch and every committed transaction, so that it may be elected. */
   readonly isCurrent: boolean
@@ -92,8 +95,6 @@ export const initialSituation = (voters: Sequence['voters']): Situation => ({
  * an unfinished synchronization.
  */
 export const situationAfter = (before: Situation, step: RecoveryStep): Situation | undefined => {
-  // A disconnected subject is `absent` if the peers have a leader, and `leaderless` otherwise. `isCurrent` means that
-  // it is up to date and may be elected. `aborts` counts its recent aborted synchronizations.
   const { voters, role, isCurrent, hasStraggler, aborts } = before
   const isConnected = role === 'leader' || role === 'follower'
   const when = (isPossible: boolean, change: Partial<Situation>): Situation | undefined =>
