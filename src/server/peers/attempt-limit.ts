@@ -10,7 +10,7 @@ import { type Outcome, outcome, type View } from '../part.js'
 export interface AttemptLimit {
   /** The timeouts since the server last began or ceased to serve. */
   readonly timeouts: number
-  /** The number of roles and durable writes at the last poll. */
+  /** A counter of progress at the last poll: the roles that the server has entered, plus its durable writes. */
   readonly steps: number
   /** The time by which a leader has postponed its next check of the joining learners. */
   readonly postponedMs: number

@@ -7,7 +7,7 @@ import type { Configuration, Member } from '../../core/configuration.js'
 import { isReplicated } from '../../core/configuration.js'
 import type { DurableState } from '../../core/effect.js'
 import { isLeading } from '../../core/leader/learners.js'
-import { quorumsOf } from '../../core/membership.js'
+import { isEnabled, quorumsOf } from '../../core/membership.js'
 import type { Entry, LeaderMessage, MessageOf } from '../../core/message.js'
 import * as Core from '../../core/peer.js'
 import { areSame, isVoter, votersOf } from '../../core/quorum.js'
@@ -29,8 +29,6 @@ import { serversOf } from '../reason.js'
 import type { FullView, Server } from '../state.js'
 import { scopeOf } from './known-peers.js'
 
-const isEnabled = ({ core }: ServerConfig): boolean => core.reconfiguration === 'Enabled'
-
 /**
  * Returns the entry, annotated with the configuration that its transaction proposes, if any. A core without
  * reconfiguration ignores the annotation, but the theorem needs the same entries on all servers.
@@ -49,7 +47,7 @@ export const configurationErrorOf = (
   config: ServerConfig,
   { zxid, transaction }: Entry<Transaction>,
 ): string | undefined =>
-  isEnabled(config) && transaction.record.type === 'reconfig' && configurationOf(transaction) === undefined
+  isEnabled(config.core) && transaction.record.type === 'reconfig' && configurationOf(transaction) === undefined
     ? `cannot parse the configuration proposed by ${Zxids.show(zxid)}. Run a server version that supports its format`
     : undefined
 
@@ -61,7 +59,7 @@ const replicatedIn = (database: Database): Configuration | undefined => {
 
 /** Returns the core's SNAP message, including the snapshot's configuration. RECFG-3. */
 export const snapMessage = (config: ServerConfig, zxid: Zxid, snapshot: Database): LeaderMessage<Transaction> => {
-  const configuration = isEnabled(config) ? replicatedIn(snapshot) : undefined
+  const configuration = isEnabled(config.core) ? replicatedIn(snapshot) : undefined
   return { type: 'SNAP', zxid, ...(configuration === undefined ? {} : { configuration }) }
 }
 
@@ -71,7 +69,7 @@ export const newLeaderPacket = (
   message: MessageOf<'NEWLEADER'>,
 ): Extract<Packet, { readonly type: 'NEWLEADER' }> => {
   const { committed, lastSeen } = peer.configuration
-  return isEnabled(config)
+  return isEnabled(config.core)
     ? { ...message, configuration: peer.service.kind === 'Leader' ? committed : lastSeen }
     : message
 }
@@ -110,7 +108,7 @@ export const withConfigurationNode = (config: ServerConfig, database: Database):
   const { configurationText, core } = config
   if (configurationText === '') return database
   const known = replicatedIn(database)
-  if (known !== undefined && isEnabled(config)) return database
+  if (known !== undefined && isEnabled(config.core)) return database
   if (known === undefined || known.version.counter === 0 || !areSame(known.quorums, core.ensemble.quorums))
     return withConfigurationText(database, configurationText, core.ensemble.version)
   const { members, version } = known

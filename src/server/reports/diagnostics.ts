@@ -79,7 +79,7 @@ export const disconnectReasonOf = ({ config }: FullView, { before, event, step }
     : { code: 'learner_lagging', limit: ['ACK timeout', Math.max(limitMs, timing.minAckTimeoutMs), 'ms'] }
 }
 
-const initLimitOf = ({ core: { timing } }: ServerConfig) =>
+export const initLimitOf = ({ core: { timing } }: ServerConfig) =>
   ['initLimit', timing.initLimit * timing.tickTimeMs, 'ms'] as const
 
 /** Describes a discovery or synchronization that timed out. A stall ends it before the limit (core/stall.ts). */
@@ -123,7 +123,7 @@ const describeRefusal = (peer: LearnerPeer<Transaction>, message: QuorumMessage<
   return { code: 'leader_refused', detail }
 }
 
-/** Only a voter can make a leader start a later epoch (DISC-2), so any other server must drop its own promise. */
+/** Returns the advice for a refusal. Only a voter can make a leader start a later epoch (DISC-2). */
 const remedyFor = ({ acceptedEpoch, role }: LearnerPeer<Transaction>, message: QuorumMessage<Transaction>): string =>
   message.type === 'LEADERINFO' && message.epoch < acceptedEpoch
     ? 'If this repeats, follow docs/troubleshooting.md#a-server-without-a-vote-is-ahead'
@@ -193,7 +193,6 @@ export const reportExpiry = (view: FullView, id: SessionId, { owner, timeoutMs }
   return reportSessionEnd(id, expiredAfter(timeoutMs, `${place}; ${showEphemerals(view, id)}`))
 }
 
-/** Reports the expiry of a local session. */
 export const reportLocalExpiry = (id: SessionId, { timeoutMs }: TrackedSession): ServerEffect =>
   reportSessionEnd(id, expiredAfter(timeoutMs, 'it was local'))
 
@@ -214,7 +213,6 @@ export const reportExpiryByLeader = (view: FullView, { cxid, sessionId }: Transa
     : []
 }
 
-/** Reports why a session ends. */
 export const reportSessionEnd = (id: SessionId, reason: Reason): ServerEffect => ({
   kind: 'Ended',
   subject: 'session',

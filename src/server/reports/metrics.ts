@@ -27,7 +27,6 @@ export interface ServerMetrics {
   readonly digestMismatches: number
 }
 
-/** Returns the server's current statistics. */
 export const metricsOf = (config: ServerConfig, server: Server): ServerMetrics => {
   const { database, leadership, service } = server
   return {
@@ -43,7 +42,7 @@ export const metricsOf = (config: ServerConfig, server: Server): ServerMetrics =
     watchCount: server.watches.size,
     // Computed lazily, because many callers only check whether the server is serving.
     get ephemeralCount() {
-      return ephemeralCountOf(database)
+      return countEphemerals(database)
     },
     globalSessions: database.sessions.size,
     localSessions: server.local.sessions.size,
@@ -52,7 +51,7 @@ export const metricsOf = (config: ServerConfig, server: Server): ServerMetrics =
 }
 
 /** Counts the ephemeral nodes. The cost is linear in the number of sessions that own any. */
-const ephemeralCountOf = ({ ephemerals }: Databases.Database): number =>
+const countEphemerals = ({ ephemerals }: Databases.Database): number =>
   Array.from(SortedMaps.entries(ephemerals)).reduce(
     // Container and TTL nodes are indexed under the pseudo-session REAPER. They are not ephemeral.
     (count, [owner, { paths }]) => (owner === REAPER ? count : count + paths.size),

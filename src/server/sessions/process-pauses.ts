@@ -38,6 +38,6 @@ export const onTimerFired = (
   return { timerFiredMs: monotonicMs, resumedAtMs: wasPaused && isNew ? monotonicMs : resumedAtMs }
 }
 
-/** Returns true if a tick has passed since the last pause. By then every learner has reported its active sessions. */
+/** Returns true if a tick has passed since the last pause. By then every learner has listed its active sessions. */
 export const canExpireSessions = ({ config, now }: View, { resumedAtMs }: ProcessPauses): boolean =>
   now.monotonicMs - resumedAtMs >= config.tickTimeMs
