@@ -69,11 +69,11 @@ export class StorageFailure extends Error {
 export const describeUnknownLayout = (name: string): string =>
   `The file ${name} has a valid checksum, but this release does not know its layout.`
 
-/** The remedy for such a file. */
+/** The remedy for a file with an unknown layout. */
 export const USE_ITS_RELEASE =
   'Remedy: change no file, and use the release that wrote it, or a later one. See docs/data-directory.md#upgrades'
 
-/** Refuses such a file. Treating it as damage would replace intact data, possibly on every server at once. */
+/** Refuses a file with an unknown layout. Treating it as damage would replace intact data, possibly on all servers. */
 export const unknownLayout = (location: string): StorageFailure =>
   new StorageFailure({
     kind: 'Refused',
@@ -98,6 +98,14 @@ export const isDamage = (thrown: unknown): thrown is StorageFailure & { readonly
     ['open', 'read'].includes(error.operation) && ['EIO', 'EISDIR', 'ENOENT', 'EBADMSG', 'EUCLEAN'].includes(error.code)
   )
 }
+
+/** Returns a handler that replaces damage with a value, and passes other errors on. */
+export const ifDamaged =
+  <A>(value: A) =>
+  (thrown: unknown): A => {
+    if (!isDamage(thrown)) throw thrown
+    return value
+  }
 
 /** Formats damage as one line with the location and the reason. */
 export const showDamage = (error: Damage): string => {

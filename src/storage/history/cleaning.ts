@@ -50,7 +50,7 @@ export const truncateHistory = async (directories: Directories, point: Zxid): Pr
   await truncateLogs(directories, plan)
 }
 
-/** SYNC-9.2 */
+/** The failure of a truncation that has changed no file (SYNC-9.2). */
 const cannotTruncate = (zxid: Zxid, reason: string): StorageFailure =>
   new StorageFailure({ kind: 'CannotTruncate', zxid, reason })
 

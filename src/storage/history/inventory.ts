@@ -21,7 +21,7 @@ const isTracked = (location: string): boolean => {
   return name === SUPERBLOCK || isSnapshotName(name) || filesOf('log', [name]).length > 0
 }
 
-/** NFS reports a file that another host has deleted as stale. Other errors may be transient, and show no loss. */
+/** True if NFS says that another host has deleted the file. Other errors may be transient, and show no loss. */
 const isStale = (thrown: unknown): boolean => {
   const error = toStorageError(thrown)
   return error.kind === 'Io' && error.code === 'ESTALE'

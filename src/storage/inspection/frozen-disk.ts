@@ -13,7 +13,7 @@ import * as path from 'node:path'
 import type { Limits } from '../../configuration/limits.js'
 import type { ReadableFile } from '../../host/file-system.js'
 import { EPOCH_FILES } from '../superblock/epoch-files.js'
-import { isDamage, StorageFailure } from '../error.js'
+import { ifDamaged, StorageFailure } from '../error.js'
 import { filesOf, type NamedFile, SUPERBLOCK } from '../files/names.js'
 import { listSnapshots } from '../snapshots/snapshots.js'
 import { recoverFile, recoverSuperblock } from '../superblock/superblock.js'
@@ -95,9 +95,10 @@ class FrozenDisk implements Disk {
     const now = [...(await listLogs(disk, directories)), ...(await listData(disk, directories))]
     if (!hasOnlyGrown(namesOf([...this.paths]), namesOf(now))) return false
     const log = this.newestOf(logs)
-    await log?.hideAppends(disk.limits).catch(ignoreDamage)
+    // An unreadable sector is left to the reader, which can still use the records before it.
+    await log?.hideAppends(disk.limits).catch(ifDamaged(undefined))
     if (epochs !== (await readEpochState(disk, directories))) return false
-    await log?.completeLastRecord(disk).catch(ignoreDamage)
+    await log?.completeLastRecord(disk).catch(ifDamaged(undefined))
     return true
   }
 
@@ -115,7 +116,7 @@ class FrozenDisk implements Disk {
 
   private async hold(locations: readonly string[]): Promise<void> {
     for (const location of locations) this.paths.add(location)
-    const needed = locations.filter((location) => isRecovered(path.basename(location)))
+    const needed = locations.filter((location) => isReadByRecovery(path.basename(location)))
     await Promise.all(needed.map(async (location) => this.files.set(location, await this.openFrozen(location))))
   }
 
@@ -138,11 +139,6 @@ class FrozenDisk implements Disk {
   }
 }
 
-/** Leaves an unreadable sector to the reader, which can still use the records before it. */
-const ignoreDamage = (thrown: unknown): void => {
-  if (!isDamage(thrown)) throw thrown
-}
-
 const keepsChanging = ({ dataDirectory }: ServerDirectories): StorageFailure =>
   new StorageFailure({
     kind: 'Refused',
@@ -162,7 +158,7 @@ const logsIn = (names: readonly string[]): readonly NamedFile[] => filesOf('log'
 const isLog = (name: string): boolean => [...logsIn([name]), ...filesOf('installed-log', [name])].length > 0
 
 /** True if the file can decide what recovery finds. Temporary files and files that were set aside cannot. */
-const isRecovered = (name: string): boolean =>
+const isReadByRecovery = (name: string): boolean =>
   [SUPERBLOCK, ...EPOCH_FILES].includes(name) ||
   isLog(name) ||
   [listSnapshots([name]), filesOf('installing-snapshot', [name]), filesOf('installed-snapshot', [name])].flat().length >
@@ -194,7 +190,7 @@ const hasOnlyGrown = (before: readonly string[], now: readonly string[]): boolea
             .map(({ name }) => name)
     }),
   )
-  const recovered = (names: readonly string[]): string => names.filter(isRecovered).toSorted().join('/')
+  const recovered = (names: readonly string[]): string => names.filter(isReadByRecovery).toSorted().join('/')
   return recovered(before) === recovered(now.filter((name) => !later.has(name)))
 }
 

@@ -62,7 +62,6 @@ const list = async ({ disk, entries }: Overlay, directory: string): Promise<stri
   return [...names]
 }
 
-/** Renames a file in the overlay only. */
 const rename = async (overlay: Overlay, from: string, to: string): Promise<void> => {
   overlay.entries.set(to, await entryOf(overlay, from))
   overlay.entries.set(from, { kind: 'Gone' })

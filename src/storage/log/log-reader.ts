@@ -30,7 +30,6 @@ const FIRST_WINDOW_BYTES = 4096
  */
 const maxTailBytes = ({ fieldBytes, syncBytes }: Limits): number => fieldBytes + 4 * syncBytes
 
-/** The operations on a file that a reader needs. */
 export interface ScannedRecord {
   readonly zxid: Zxid
   /** The record occupies the file from `offset` up to, but not including, `end`. */

@@ -29,7 +29,6 @@ export interface RecordBatch {
   readonly withHeader: () => Uint8Array
 }
 
-/** Creates an empty batch. */
 export const makeRecordBatch = (): RecordBatch => {
   const writer = new Writer()
   let count = 0

@@ -30,7 +30,7 @@ const CHECKSUM_START = 4
 const LENGTH_START = 8
 const END_MARK = 0x42
 
-/** The arguments of `classifyTail`. */
+/** The bytes of a tail, and their position in the file. */
 interface TailBytes {
   readonly bytes: Uint8Array
   readonly offset: number

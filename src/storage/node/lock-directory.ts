@@ -80,10 +80,7 @@ export const openSocketDirectory = async (
 
 const uniqueName = (base: string): string => `${announcedPrefix(base)}${randomBytes(UNIQUE_BYTES).toString('hex')}`
 
-/**
- * Some volumes forbid chmod, for example because they use ACLs, but can still hold a lock. If the owner has deleted the
- * new socket as stale, `link` reports that.
- */
+/** Makes a socket private if the volume allows chmod. If the owner has deleted it as stale, `link` reports that. */
 const restrictMode = (socket: string): Promise<void> =>
   fs
     .chmod(socket, FILE_MODE)

@@ -41,7 +41,10 @@ type RecoveryCase<F> = {
 
 // --- The directory
 
-/** Data without an id adopts the listed one. So does a directory that has received nothing from any peer. */
+/**
+ * True if the data must not take the id in zoo.cfg: it has another one, or it has none and predates a restore. A
+ * directory that has received nothing from any peer may take any id.
+ */
 const isOfOtherEnsemble = (superblock: Superblock, { ensembleId }: Listed): boolean => {
   const { acceptedEpoch, configuration, currentEpoch, identity, standing } = superblock
   if (standing === 'Empty' && acceptedEpoch === 0 && configuration === undefined) return false
@@ -63,10 +66,12 @@ export const isBlank = ({ damage, epochs, history, superblock }: Facts): boolean
   epochs.currentEpoch === 0 &&
   Zxids.equals(history.last, Zxids.ZERO)
 
-/** A restored ensemble has data from the beginning, so it has no first start (ELEC-10.3). */
+/**
+ * True if the directory may take part in a first start. A restored ensemble has none, because it has data (ELEC-10.3).
+ */
 export const canBeNew = (facts: Facts): boolean => isBlank(facts) && !isRestored(facts.listed?.ensembleId)
 
-/** A superblock that is missing beside this implementation's snapshot counts as damage. */
+/** True if Apache ZooKeeper has last written the files, and they verify. A lost superblock of ours counts as damage. */
 export const isFromZooKeeper = (facts: Facts): boolean =>
   (facts.superblock.state === 'missing' || (facts.isContinued && isOwn(facts))) &&
   facts.damage.length === 0 &&
@@ -142,7 +147,10 @@ const describeIds = (stored: string | undefined, listed: string | undefined): st
   return `The data belongs to ensemble ${stored}, but zoo.cfg has ${other}.`
 }
 
-/** Only the id of a later restore is safe to adopt. Another id could revive an old ensemble, or admit a foreign one. */
+/**
+ * Returns the remedy. Only a later restore's id is safe to adopt. Another could revive an old ensemble, or admit a
+ * foreign one.
+ */
 const explainIds = (stored = 'none', listed = 'none'): string =>
   'Remedy: ' +
   (epochInId(stored) > epochInId(listed)
@@ -176,7 +184,6 @@ const describeDamage = (facts: Facts): string => {
 const describeOwner = ({ superblock }: Facts): string =>
   `The data belongs to server ${superblock.content.identity.server ?? ''}.`
 
-/** Only the settings show whether an empty server may be new. */
 const describeEmpty = (facts: Facts): string =>
   canBeNew(facts) && (facts.autocreate || facts.isDeclared)
     ? 'The directory is empty, so the server waits for a leader or for the first start of the ensemble.'

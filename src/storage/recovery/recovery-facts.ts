@@ -132,7 +132,10 @@ const refuseMisplaced = async ({ fileSystem, dataDirectory, directory }: Directo
   if (misplaced !== undefined) throw new StorageFailure({ kind: 'MisplacedFile', path: misplaced })
 }
 
-/** ZooKeeper's server reads the file `initialize` from dataLogDir, while its setup script creates it in dataDir. */
+/**
+ * Returns the directories with a file `initialize`. ZooKeeper reads it in dataLogDir, but its script puts it in
+ * dataDir.
+ */
 export const findDeclarations = async ({ fileSystem, dataDirectory, directory }: Directories): Promise<string[]> => {
   const found: string[] = []
   for (const location of new Set([path.dirname(directory), path.dirname(dataDirectory)]))
@@ -158,10 +161,11 @@ const readHistory = async (
   const replay = { committed, decidesAlone, tear: state === 'valid' && !isBackup ? unsynced : 'Record' } as const
   if (snapshot !== undefined) {
     const history = await replayHistory(directories, snapshot, replay)
-    // After Apache ZooKeeper has run, the recorded commit no longer shows where the last write began.
-    const isUnproven =
+    // After Apache ZooKeeper has run, the recorded commit no longer shows where the last write began. So only the last
+    // record may be torn.
+    const needsStrictReplay =
       history.ends.at(-1)?.end.kind === 'Torn' && showsContinuation(content, { snapshot, unusable }, history)
-    return isUnproven ? replayHistory(directories, snapshot, { ...replay, tear: 'Record' }) : history
+    return needsStrictReplay ? replayHistory(directories, snapshot, { ...replay, tear: 'Record' }) : history
   }
   if (trustsEmpty && unusable.length === 0) {
     const text = `${dataDirectory} has no snapshot. Recovering from the log because snapshot.trust.empty is set`
@@ -175,17 +179,22 @@ const readHistory = async (
   return { ...historyAt(NO_SNAPSHOT), damage: [`${dataDirectory}: no valid snapshot${hint}`] }
 }
 
-/** After `data.differs`, the logged digests may come from a leader whose own data was wrong (SM-5). */
+/**
+ * Returns why the tree may be wrong. After `data.differs`, a mismatch may be the fault of the leader's digests (SM-5).
+ */
 const findWrongTree = ({ differsAt, standing }: Superblock, mismatch: Zxid | undefined): string | undefined => {
   if (standing === 'Suspect') return 'the history is marked as suspect'
   if (mismatch === undefined || differsAt !== undefined) return undefined
   return `the state does not match the digest of transaction ${Zxids.show(mismatch)}, so a log may be missing`
 }
 
-const isBeyondLimit = ({ snapshotLimit }: Superblock, { snapshot }: FoundSnapshot): boolean =>
+const isSnapshotUnrecorded = ({ snapshotLimit }: Superblock, { snapshot }: FoundSnapshot): boolean =>
   snapshot !== undefined && snapshotLimit !== undefined && Zxids.isAfter(snapshot.base, snapshotLimit)
 
-/** Only checksummed data counts as evidence, because a flipped bit can raise an epoch file or the name of a snapshot. */
+/**
+ * True if Apache ZooKeeper has continued the history: it has logged a later epoch, or written a later snapshot. Only
+ * checksummed data counts, because a flipped bit can raise an epoch file or the name of a snapshot.
+ */
 const showsContinuation = (
   content: Superblock,
   found: FoundSnapshot,
@@ -193,7 +202,7 @@ const showsContinuation = (
 ): boolean =>
   content.standing === 'Complete' &&
   reachesBase &&
-  (last.epoch > content.acceptedEpoch || (found.snapshot?.isMarked === false && isBeyondLimit(content, found)))
+  (last.epoch > content.acceptedEpoch || (found.snapshot?.isMarked === false && isSnapshotUnrecorded(content, found)))
 
 /** Finds logs and snapshots that agree with each other, but are not those that the superblock records. */
 const findForeignFiles = async (
@@ -204,7 +213,7 @@ const findForeignFiles = async (
   limits: Limits,
 ): Promise<string | undefined> => {
   const { committed, digest } = content
-  if (isBeyondLimit(content, found) && (found.snapshot?.isMarked === true || !hasZooKeeperRun))
+  if (isSnapshotUnrecorded(content, found) && (found.snapshot?.isMarked === true || !hasZooKeeperRun))
     return 'this server has not written the newest snapshot'
   const isComparable = !Zxids.isAfter(history.base, committed) && !Zxids.isAfter(committed, history.last)
   if (digest === undefined || !isComparable) return undefined
@@ -212,7 +221,9 @@ const findForeignFiles = async (
   return `the tree at ${Zxids.show(committed)} is not the one that the ${SUPERBLOCK} records`
 }
 
-/** Even an unreadable snapshot shows by its name how far the server had applied transactions. */
+/**
+ * Describes a history that ends before a zxid in the superblock or in a snapshot. The name of an unreadable one counts.
+ */
 const findMissingEnd = (
   { adopted = Zxids.ZERO, committed }: Superblock,
   found: FoundSnapshot,

@@ -115,12 +115,13 @@ const lossOfEmpty = (facts: Facts): Loss => {
 const mayHaveHiddenFiles = ({ hasLogs, history, snapshot, superblock: { content, state } }: Facts): boolean =>
   state === 'missing' ? snapshot?.isMarked !== true : !hasLogs && Zxids.isAfter(content.committed, history.last)
 
-/** A log that cannot be read still shows by its name that the server has promised its epoch. */
+/** Returns the epochs of a damaged server. Even an unreadable log shows by its name that its epoch was promised. */
 const shownEpochs = (facts: Facts): Epochs => withPromise(trustedEpochs(facts), facts.namedEpoch, epochLimits.catchUp)
 
 /**
- * A flipped bit in an epoch file can invent a promise. No leader starts a new epoch for an observer (DISC-2), so an
- * observer prefers the promise in its superblock. Rule 8 of the core's contract allows that after a loss.
+ * Returns the epochs that the files show, but an observer prefers its superblock. A flipped bit in an epoch file can
+ * invent a promise, and no leader starts a new epoch for an observer (DISC-2). Rule 8 of the core's contract allows
+ * that after a loss.
  */
 const trustedEpochs = (facts: Facts): Epochs => {
   const { epochs, listed, superblock } = facts
@@ -130,7 +131,7 @@ const trustedEpochs = (facts: Facts): Epochs => {
     : epochs
 }
 
-/** The purge comes first, because the other writes need free space. A marked snapshot must follow the superblock. */
+/** Plans a start with the existing history. The purge frees space first. A marked snapshot must follow the superblock. */
 const keepFiles = (facts: Facts, superblock: Superblock): Plan => ({
   history: facts.history,
   superblock,
@@ -163,7 +164,7 @@ const superblockOf = (facts: Facts): Superblock => {
   }
 }
 
-/** An import records the members at once. Any other change of them waits until the server adopts an epoch. */
+/** Returns what an import of ZooKeeper's files changes in the superblock. Otherwise new members wait for an adoption. */
 const importedState = (facts: Facts): Partial<Superblock> => {
   const { isContinued, listed, snapshot, superblock } = facts
   if (superblock.state !== 'missing' && !isContinued) return {}

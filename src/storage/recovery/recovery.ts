@@ -34,7 +34,7 @@ export const recover = async (
   for (const each of [dataDirectory, directory]) await fileSystem.makeDirectory(each)
   await syncEntries(directories)
   const stored = await recoverSuperblock(directories, options.listed)
-  const found = (await isTrial(directories, stored, options)) ? await forgetTrial(directories) : stored
+  const found = (await isUnusedStandalone(directories, stored, options)) ? await resetDirectory(directories) : stored
   checkSuperblock(directories, found, options)
   if (found.state === 'missing') await syncAncestors(directories)
   const facts = await readFacts(directories, found, options)
@@ -89,7 +89,7 @@ const ancestorsOf = (directory: string): readonly string[] => {
 }
 
 /** True if a standalone server that has never held a transaction now joins an ensemble. */
-const isTrial = async (
+const isUnusedStandalone = async (
   directories: Directories,
   found: FoundSuperblock,
   options: RecoveryOptions,
@@ -101,8 +101,8 @@ const isTrial = async (
   return damage.length === 0 && Zxids.equals(history.last, Zxids.ZERO)
 }
 
-/** Makes such a directory empty. The epoch files go first, because they count as damage if they are ahead. */
-const forgetTrial = async (directories: Directories): Promise<FoundSuperblock> => {
+/** Makes the directory count as empty. The epoch files go first, because they count as damage if they are ahead. */
+const resetDirectory = async (directories: Directories): Promise<FoundSuperblock> => {
   for (const name of EPOCH_FILES) await removeDurably(directories.fileSystem, directories.dataDirectory, name)
   await new SuperblockWriter(directories, BLANK, false).replace(BLANK)
   return { state: 'valid', content: BLANK }

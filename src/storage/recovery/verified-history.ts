@@ -30,7 +30,7 @@ export interface Snapshot {
   /** The last zxid that the snapshot may contain. */
   readonly end: Zxid
   readonly database: Database
-  /** True if the snapshot was written beside a superblock. */
+  /** True if the snapshot has the mark by which this implementation says that a superblock exists. */
   readonly isMarked: boolean
 }
 
@@ -50,7 +50,7 @@ export const newestSnapshot = async (directories: Directories): Promise<FoundSna
   const unusable: NamedFile[] = []
   for (const { name, zxid } of listSnapshots(await fileSystem.list(dataDirectory)).toReversed()) {
     const read = await readSnapshot(directories, name, zxid).then(
-      filterOrElse(matches(zxid), () => 'its content does not match the zxid in its name'),
+      filterOrElse(matchesName(zxid), () => 'its content does not match the zxid in its name'),
       (thrown: unknown) => left(damageOf(thrown)),
     )
     const location = path.join(dataDirectory, name)
@@ -69,13 +69,13 @@ export const newestSnapshot = async (directories: Directories): Promise<FoundSna
 }
 
 /**
- * A file name has no checksum. Snapshots from before ZooKeeper 3.9 do not store their last zxid. A marked
- * snapshot is never fuzzy.
+ * Checks a snapshot's last zxid against its name, which has no checksum. ZooKeeper before 3.9 stores no last zxid. Only
+ * an unmarked snapshot may be fuzzy, and so end after its name.
  */
-const matches =
-  (label: Zxid) =>
-  ({ isMarked, lastZxid = label }: DecodedSnapshotFile<Database>): boolean =>
-    isMarked ? Zxids.equals(lastZxid, label) : !Zxids.isBefore(lastZxid, label)
+const matchesName =
+  (nameZxid: Zxid) =>
+  ({ isMarked, lastZxid = nameZxid }: DecodedSnapshotFile<Database>): boolean =>
+    isMarked ? Zxids.equals(lastZxid, nameZxid) : !Zxids.isBefore(lastZxid, nameZxid)
 
 /** Describes an error that damaged files cause, and rethrows any other. */
 export const damageOf = (thrown: unknown): string => {

@@ -183,7 +183,7 @@ export class HistoryWriter {
     await this.replaceHistory(zxid, database, entries, 'Keep')
   }
 
-  /** If another program deletes a new file meanwhile, the remaining files may look complete. So this records the loss. */
+  /** Installs the history. If a new file disappears meanwhile, records the loss, because the rest may look complete. */
   private async replaceHistory(
     zxid: Zxid,
     snapshot: Database | IncomingSnapshot,

@@ -151,7 +151,7 @@ export class Snapshotter {
     })
   }
 
-  /** A temporary file that cannot be deleted now is deleted by the next recovery. */
+  /** Ends the job and deletes its temporary file. If that fails, the next recovery deletes it. */
   private async discard(job: Job): Promise<void> {
     await this.shared.directories.fileSystem.remove(job.temporary).catch(() => undefined)
     this.job = undefined

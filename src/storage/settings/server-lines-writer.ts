@@ -227,7 +227,7 @@ export class ServerLinesWriter {
     }
   }
 
-  /** Containers may share the directory. */
+  /** Returns a temporary name with this server's id, because containers may share the directory. */
   private draftOf(target: string): string {
     return temporaryOf(`${target}.${this.settings.self}`)
   }

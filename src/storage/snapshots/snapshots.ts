@@ -18,7 +18,7 @@ import type { Limits } from '../../configuration/limits.js'
 import type { Host } from '../../host/host.js'
 import { assert } from '../../host/runtime/assert.js'
 import { type Compression, compressionOf, detectCompression, withoutSuffix, withSuffix } from './compression.js'
-import { isDamage, StorageFailure, unknownLayout } from '../error.js'
+import { ifDamaged, StorageFailure, unknownLayout } from '../error.js'
 import type { File } from '../../host/file-system.js'
 import { type DataDirectory, withFile } from '../files/file-operations.js'
 import { fileName, filesOf, type NamedFile } from '../files/names.js'
@@ -157,14 +157,6 @@ export const renameToSnapshot = async (
   await fileSystem.rename(from, path.join(dataDirectory, withSuffix(fileName('snapshot', zxid), compression)))
 }
 
-/** Returns a handler that replaces damage with a value, and passes other errors on. */
-const ifDamaged =
-  <A>(value: A) =>
-  (thrown: unknown): A => {
-    if (!isDamage(thrown)) throw thrown
-    return value
-  }
-
 /**
  * The read size starts at this value and doubles up to the maximum. Small initial reads exercise the code that handles
  * chunk boundaries before V8 optimizes the decoder. This avoids a later deoptimization.
@@ -257,19 +249,19 @@ const UNCONFIRMED = {
  * not checked.
  * As in ZooKeeper, a mismatch is only reported, because checksums already protect the file.
  */
-export const hasWrongDigest = ({ digest, database }: DecodedSnapshotFile<Database>, label: Zxid): boolean =>
+export const hasWrongDigest = ({ digest, database }: DecodedSnapshotFile<Database>, nameZxid: Zxid): boolean =>
   digest !== undefined &&
-  Zxids.equals(digest.zxid, label) &&
-  !Zxids.equals(label, Zxids.ZERO) &&
+  Zxids.equals(digest.zxid, nameZxid) &&
+  !Zxids.equals(nameZxid, Zxids.ZERO) &&
   compareDigest(database, digest.digest) === 'Different'
 
 /**
  * Returns the last zxid that the snapshot may contain. For a fuzzy snapshot, this is later than the zxid in its name.
  */
-export const contentEnd = (decoded: DecodedSnapshotFile<Database>, label: Zxid): Zxid =>
+export const contentEnd = (decoded: DecodedSnapshotFile<Database>, nameZxid: Zxid): Zxid =>
   [decoded.digest?.zxid, decoded.lastZxid].reduce<Zxid>(
     (end, zxid) => (zxid === undefined ? end : Zxids.max(end, zxid)),
-    label,
+    nameZxid,
   )
 
 /**

@@ -49,7 +49,7 @@ export class Draft {
     this.last = this.last.then(operation).catch(() => false)
   }
 
-  /** A draft may wait for a long time, during which another program can delete or change it. */
+  /** Reads the draft back, because another program can delete or change it while it waits. */
   private async hasContent(bytes: Buffer): Promise<boolean> {
     const found = Buffer.alloc(bytes.length + 1)
     const length = await withFile(this.fileSystem, this.location, (file) => file.read(found, found.length, 0)).catch(

@@ -55,14 +55,14 @@ export const readEpochs = async (
     currentEpoch: await readEpoch(directory, CURRENT_EPOCH),
   }
   const { acceptedEpoch } = superblock.content
-  const alone = withoutCopy(files, last.epoch)
+  const alone = withoutSuperblock(files, last.epoch)
   const isAhead = isContinued && alone.problem === undefined && numberOr(files.currentEpoch, 0) > acceptedEpoch
-  const hasCopy = superblock.state === 'valid' && !isAhead
-  const { epochs, problem } = hasCopy ? withCopy(files, superblock.content, last) : alone
+  const usesSuperblock = superblock.state === 'valid' && !isAhead
+  const { epochs, problem } = usesSuperblock ? withSuperblock(files, superblock.content, last) : alone
   const found = EPOCH_FILES.map((name) => `${name} is ${files[name]}`).join(' and ')
   const outdated = EPOCH_FILES.filter((name) => files[name] !== epochs[name]).join(' and ')
   // The first start creates the files after the superblock.
-  if (hasCopy && problem === undefined && outdated !== '' && acceptedEpoch > 0)
+  if (usesSuperblock && problem === undefined && outdated !== '' && acceptedEpoch > 0)
     directory.log(
       'warn',
       `${directory.dataDirectory}: ${found}. Restoring ${outdated} from the ${SUPERBLOCK}`,
@@ -84,19 +84,23 @@ interface Checked {
 }
 
 /** The superblock replaces a file that is lower or unreadable. A higher file is damage. */
-const withCopy = (files: Files, superblock: Superblock, last: Zxid): Checked => {
-  const copy = { acceptedEpoch: superblock.acceptedEpoch, currentEpoch: superblock.currentEpoch }
+const withSuperblock = (files: Files, superblock: Superblock, last: Zxid): Checked => {
+  const recorded = { acceptedEpoch: superblock.acceptedEpoch, currentEpoch: superblock.currentEpoch }
   const logged = last.epoch
-  const problem = `but the ${SUPERBLOCK} has ${copy.acceptedEpoch} and ${copy.currentEpoch}, and the history ends in epoch ${logged}`
+  const problem = `but the ${SUPERBLOCK} has ${recorded.acceptedEpoch} and ${recorded.currentEpoch}, and the history ends in epoch ${logged}`
   // A server promises an epoch before it logs in it (DISC-4).
-  if (copy.acceptedEpoch < logged || hasRunInEarlierEpoch(files, superblock, last))
-    return { epochs: withPromise(withoutCopy(files, logged).epochs, copy.acceptedEpoch, epochLimits.catchUp), problem }
-  if (EPOCH_FILES.every((name) => numberOr(files[name], 0) <= copy[name])) return { epochs: copy, problem: undefined }
+  if (recorded.acceptedEpoch < logged || hasRunInEarlierEpoch(files, superblock, last))
+    return {
+      epochs: withPromise(withoutSuperblock(files, logged).epochs, recorded.acceptedEpoch, epochLimits.catchUp),
+      problem,
+    }
+  if (EPOCH_FILES.every((name) => numberOr(files[name], 0) <= recorded[name]))
+    return { epochs: recorded, problem: undefined }
   // A server promises an epoch before it adopts it, so either file shows a promise.
   const promises = EPOCH_FILES.map(
-    (name) => withPromise(copy, numberOr(files[name], 0), epochLimits.step).acceptedEpoch,
+    (name) => withPromise(recorded, numberOr(files[name], 0), epochLimits.step).acceptedEpoch,
   )
-  return { epochs: { ...copy, acceptedEpoch: promises.reduce((one, other) => Math.max(one, other)) }, problem }
+  return { epochs: { ...recorded, acceptedEpoch: promises.reduce((one, other) => Math.max(one, other)) }, problem }
 }
 
 /**
@@ -108,14 +112,14 @@ const hasRunInEarlierEpoch = (files: Files, superblock: Superblock, last: Zxid):
   last.epoch < superblock.currentEpoch &&
   isAfter(last, superblock.adopted ?? last)
 
-/** A higher promise is safe to keep, unless it is so high that every leader would refuse this server (EDGE-2). */
+/** Raises `acceptedEpoch` to a promise, unless it exceeds `maxRise`, so that every leader would refuse it (EDGE-2). */
 export const withPromise = ({ acceptedEpoch, currentEpoch }: Epochs, promised: Epoch, maxRise: number): Epochs => ({
   acceptedEpoch: promised > acceptedEpoch + maxRise ? acceptedEpoch : Math.max(acceptedEpoch, promised),
   currentEpoch,
 })
 
 /** Derives missing files from the last zxid, because a standalone ZooKeeper server writes none. */
-const withoutCopy = (files: Files, logged: Epoch): Checked => {
+const withoutSuperblock = (files: Files, logged: Epoch): Checked => {
   const found = {
     acceptedEpoch: numberOr(files.acceptedEpoch, logged),
     currentEpoch: numberOr(files.currentEpoch, logged),
@@ -129,7 +133,7 @@ const withoutCopy = (files: Files, logged: Epoch): Checked => {
   const problem =
     isLost || EPOCH_FILES.some((name) => files[name] === 'invalid')
       ? 'and no valid copy exists'
-      : // A crash within SYNC-2 also leaves currentEpoch behind the log, but only the copy can confirm that.
+      : // A crash within SYNC-2 also leaves currentEpoch behind the log, but only the superblock can confirm that.
         contradictionOf(found, logged)
   if (problem === undefined) return { epochs: found, problem }
   return {

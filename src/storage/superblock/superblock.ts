@@ -20,7 +20,7 @@ import type { EpochTerms } from '../../server/packet.js'
 import { annotate, annotationsOf } from '../../wire/annotations.js'
 import { readJson } from '../../text/json.js'
 import { Draft } from './draft.js'
-import { isDamage } from '../error.js'
+import { ifDamaged } from '../error.js'
 import { type DataDirectory, replaceFile, withFile } from '../files/file-operations.js'
 import { DRAFT, SUPERBLOCK } from '../files/names.js'
 
@@ -41,7 +41,7 @@ export type Standing =
 interface Droppable {
   /** The terms of the leases that may still be running (SESS-7.10). */
   readonly leaseTerms?: EpochTerms | undefined
-  /** The last commit that each other voter has reported from its own superblock (ELEC-16.2). */
+  /** The last commit that each other voter has announced from its own superblock (ELEC-16.2). */
   readonly floors?: ReadonlyMap<ServerId, Zxid> | undefined
 }
 
@@ -237,10 +237,7 @@ export const recoverFile = async (directory: DataDirectory, name: string): Promi
     const length = await file.read(bytes, bytes.length, 0)
     await file.sync()
     return bytes.subarray(0, length)
-  }).catch((thrown: unknown) => {
-    if (!isDamage(thrown)) throw thrown
-    return Buffer.alloc(0)
-  })
+  }).catch(ifDamaged(Buffer.alloc(0)))
 }
 
 /** Reads the superblock of a directory. Rejects only on an I/O error that needs an operator. */
