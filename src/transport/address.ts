@@ -43,12 +43,12 @@ const NO_ADDRESSES: readonly Address[] = []
 
 /** Returns a lookup that cycles through a server's addresses, so that each retry uses the next address. */
 export const roundRobin = (addressesOfServer: AddressesOf): ((server: ServerId) => Address | undefined) => {
-  const turns = new Map<ServerId, number>()
+  const attempts = new Map<ServerId, number>()
   return (server) => {
     const addresses = addressesOfServer(server)
     if (addresses.length < 2) return addresses[0]
-    const turn = turns.get(server) ?? 0
-    turns.set(server, turn + 1)
-    return addresses[turn % addresses.length]
+    const attempt = attempts.get(server) ?? 0
+    attempts.set(server, attempt + 1)
+    return addresses[attempt % addresses.length]
   }
 }

@@ -22,7 +22,7 @@ export type { Admission }
 export interface AdmissionOptions {
   /** Returns a member's addresses, or an empty list for a non-member. */
   readonly addressesOf: AddressesOf
-  /** Whether non-members may connect, unless an `Exclusion` refuses them. True if reconfiguration is enabled (RECFG-10). */
+  /** Whether non-members may connect, unless a `MemberRule` refuses them. True if reconfiguration is enabled (RECFG-10). */
   readonly allowsNonMembers: boolean
   /** Whether a certificate must name the member's host. */
   readonly verifiesHost: boolean
@@ -39,7 +39,10 @@ export type AdmissionCheck = (
   tls: Pick<TlsPeer, 'hasCertificate' | 'isValidForHost'> | undefined,
 ) => Admission
 
-/** The transport has already refused a peer without a certificate, unless `portUnification` or `clientAuth` allows it. */
+/**
+ * Checks the claimed id, and that a certificate names its host. Whether a certificate is required is up to the
+ * transport.
+ */
 export const makeAdmissionCheck =
   ({ addressesOf, allowsNonMembers, verifiesHost }: AdmissionOptions): AdmissionCheck =>
   (server, tls) => {
@@ -57,11 +60,11 @@ const wrongCertificate = (server: ServerId | undefined, hosts: readonly string[]
     'If it is that server, reissue its certificate with that host in subjectAltName',
 })
 
-/** Keeps all non-members away from a server that uses TLS between servers. Other servers exclude no peer. */
-export interface Exclusion {
+/** Refuses every non-member if TLS is used between the servers, and no peer otherwise. */
+export interface MemberRule {
   /** Returns why a peer with this id may not connect, if it may not. A legacy learner sends no id. */
   readonly refusalOf: (server: ServerId | undefined) => Reason | undefined
-  /** Closes the connection within one tick once that server is excluded. */
+  /** Closes the connection within one tick once the rule refuses that server. */
   readonly watch: (connection: Pick<Connection, 'close' | 'socket'>, server: ServerId) => void
 }
 
@@ -73,7 +76,7 @@ export interface PeerAdmissionOptions {
   /** Returns a member's addresses for this kind of port, or an empty list for a non-member. */
   readonly addressesOf: AddressesOf
   readonly checkAdmission: AdmissionCheck
-  readonly exclusion: Exclusion
+  readonly memberRule: MemberRule
   /** The time within which an accepted connection must identify itself. */
   readonly handshakeTimeoutMs: number
   readonly limits: Limits
@@ -108,7 +111,7 @@ export class PeerAdmission {
   admit(connection: Connection, server: ServerId | undefined): Admission['kind'] {
     this.pending.delete(connection)
     connection.clearDeadline()
-    const refusal = this.options.exclusion.refusalOf(server)
+    const refusal = this.options.memberRule.refusalOf(server)
     if (refusal === undefined) return this.check(connection, server)
     connection.close(refusal)
     return 'Refused'
@@ -126,9 +129,9 @@ export class PeerAdmission {
 
   /** Tells a server that tests its path whether it would be admitted, and ends the connection (LIVE-1). */
   respondToTest(connection: Connection, server: ServerId): void {
-    const { addressesOf, checkAdmission, exclusion, self, transport } = this.options
+    const { addressesOf, checkAdmission, memberRule, self, transport } = this.options
     const { kind } = checkAdmission(server, transport.tlsPeerOf?.(connection.socket))
-    const isMember = addressesOf(server).length > 0 && exclusion.refusalOf(server) === undefined
+    const isMember = addressesOf(server).length > 0 && memberRule.refusalOf(server) === undefined
     const admission = !isMember ? 'NotMember' : kind === 'Refused' ? kind : 'Admitted'
     // The connection stays pending, so that the limits on such connections still apply.
     connection.explain = (reason) => reason

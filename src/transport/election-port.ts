@@ -190,7 +190,10 @@ export class ElectionPort {
     this.peers.set(server, peer)
   }
 
-  /** Not every vote gets a response, so the link may be intact. The rate stays below the peer's `MAX_REPLACEMENTS`. */
+  /**
+   * Dials a new link to a peer that has not answered a vote in time. The old link may be intact, because not every vote
+   * gets a response, so the rate stays below the peer's `MAX_REPLACEMENTS`.
+   */
   private replaceIfSilent(peer: Peer): void {
     const { intervalMs, timeoutMs, voteResponseMs } = this.options.limits
     const nowMs = performance.now()
@@ -233,7 +236,7 @@ export class ElectionPort {
     if (evicted !== undefined && links.length >= maxLinks) peer.drop(evicted, { code: 'replaced' })
     const link: Link = { connection, sent: undefined, hasReceived: false }
     peer.links.add(link)
-    this.options.exclusion.watch(connection, peer.id)
+    this.options.memberRule.watch(connection, peer.id)
     peer.isUnreachable = false
     peer.requestedAtMs = undefined
     peer.markAlive()

@@ -14,7 +14,7 @@ import type { Reason } from '../server/reason.js'
 import type { Socket } from '../host/socket.js'
 import type { Transport, Transports } from '../host/transport.js'
 import type { EndingLog } from '../host/runtime/endings.js'
-import type { Exclusion } from './admission.js'
+import type { MemberRule } from './admission.js'
 import { remoteOf } from './listener.js'
 
 /** One rule, applied to one open connection. */
@@ -37,9 +37,9 @@ export class MemberCertificates {
   private startVersion: Zxid | undefined
 
   /** The rule for the election port. Hints count there, so that a server finds a leader that it does not know yet. */
-  readonly election = this.exclusionOf(isCurrentMember)
+  readonly election = this.ruleOf(isCurrentMember)
   /** The rule for the quorum port. Its open connections include the one to such a leader. */
-  readonly quorum: Exclusion = { ...this.election, refusalOf: this.exclusionOf(isAdmittedLearner).refusalOf }
+  readonly quorum: MemberRule = { ...this.election, refusalOf: this.ruleOf(isAdmittedLearner).refusalOf }
 
   constructor(
     private readonly unchecked: Transports,
@@ -79,7 +79,7 @@ export class MemberCertificates {
     }
   }
 
-  private exclusionOf(isMember: (server: ServerId, view: MembershipView) => boolean): Exclusion {
+  private ruleOf(isMember: (server: ServerId, view: MembershipView) => boolean): MemberRule {
     const isAdmitted = (server: ServerId | undefined): boolean =>
       !this.rules.admitsOnlyMembers || (server !== undefined && isMember(server, this.observe()))
     return {

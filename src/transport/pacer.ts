@@ -24,7 +24,7 @@ export interface Pace {
   readonly queueMs: number
 }
 
-/** A grant takes two round trips within the leader's lease, and a large packet can delay each of them further. */
+/** Derives the pace from the lease. Its renewal takes two round trips, and each may wait behind a large packet. */
 export const paceOf = ({ leaseMs, tickMs }: Terms): Pace => ({
   heartbeatMs: tickMs / 2,
   queueMs: (leaseMs - tickMs) / 4,

@@ -70,12 +70,12 @@ export class PathTester {
     return this.paths.get(member) ?? new Path()
   }
 
-  /** A server that does not serve uses the paths itself, and logs their failures. */
+  /** Tests pause while the server does not serve, because it then uses the paths itself and logs their failures. */
   private isActive(): boolean {
     return !this.isStopped && this.options.server().service.kind !== 'NotServing'
   }
 
-  /** Apache ZooKeeper closes the election connection without a response, and opens its quorum port only to lead. */
+  /** Tests both ports. Apache ZooKeeper closes the first without a response, and opens its quorum port only to lead. */
   private async test(member: ServerId, path: Path): Promise<void> {
     const { addresses, limits, self, server } = this.options
     const pick = (all: readonly Address[]): Address | undefined => all[path.failures % all.length]
@@ -99,7 +99,7 @@ export class PathTester {
     if (!this.isStopped) this.record(member, path, verdict)
   }
 
-  /** The first warning needs a second failure some seconds later, so that a quick restart causes none. */
+  /** Stores and logs a verdict. A warning needs a second failure some seconds later, so a quick restart causes none. */
   private record(member: ServerId, path: Path, verdict: Verdict): void {
     const { limits, links, log } = this.options
     const nowMs = performance.now()

@@ -1,7 +1,7 @@
 // Tests election links over loopback and on a simulated clock, with both correct and misbehaving peers.
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { ServerId } from '../../src/core/configuration.js'
-import type { AdmissionCheck, Exclusion } from '../../src/transport/admission.js'
+import type { AdmissionCheck, MemberRule } from '../../src/transport/admission.js'
 import { ElectionPort } from '../../src/transport/election-port.js'
 import type { Socket } from '../../src/host/socket.js'
 import type { Transport } from '../../src/host/transport.js'
@@ -36,7 +36,7 @@ interface Choices {
   readonly handshakeTimeoutMs?: number
   readonly transport?: Transport
   readonly check?: AdmissionCheck
-  readonly exclusion?: Exclusion
+  readonly memberRule?: MemberRule
 }
 
 const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
@@ -57,7 +57,7 @@ const start = async (id: ServerId, choices: Choices = {}): Promise<Node> => {
     turn: makeLoopTurn(hostLimits),
     transport: choices.transport ?? plaintext,
     lookup: () => Promise.resolve(['127.0.0.1']),
-    exclusion: choices.exclusion ?? { refusalOf: () => undefined, watch: () => undefined },
+    memberRule: choices.memberRule ?? { refusalOf: () => undefined, watch: () => undefined },
     checkAdmission: choices.check ?? (() => ({ kind: 'Member' })),
     handshakeTimeoutMs: choices.handshakeTimeoutMs ?? NEVER_MS,
     received: (from, payload) => received.put(`${from}: ${Buffer.from(payload).toString()}`),
@@ -534,7 +534,7 @@ it.each<[string, ServerId, Choices, string]>([
   [
     'an excluded server',
     1,
-    { exclusion: { refusalOf: () => ({ code: 'peer_refused' }), watch: vi.fn() } },
+    { memberRule: { refusalOf: () => ({ code: 'peer_refused' }), watch: vi.fn() } },
     'NotMember',
   ],
 ])('responds to the path test of %s without opening a link (LIVE-1)', async (_, id, choices, admission) => {
@@ -548,8 +548,8 @@ it.each<[string, ServerId, Choices, string]>([
 
 it('refuses an excluded id, and watches the links of all others (EDGE-1)', async () => {
   const watch = vi.fn()
-  const refusalOf: Exclusion['refusalOf'] = (id) => (id === 77 ? { code: 'peer_refused' } : undefined)
-  const { connect, received } = await startWithFakes({ exclusion: { refusalOf, watch } })
+  const refusalOf: MemberRule['refusalOf'] = (id) => (id === 77 ? { code: 'peer_refused' } : undefined)
+  const { connect, received } = await startWithFakes({ memberRule: { refusalOf, watch } })
   const [excluded, member] = [await connect(handshakeOf(77), VOTE), await connect(handshakeOf(99), VOTE)]
   expect([excluded.destroyed, member.destroyed, received.waiting]).toEqual([true, false, ['99: vote']])
   expect(watch.mock.calls).toEqual([[expect.anything(), 99]])

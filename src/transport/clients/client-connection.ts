@@ -89,8 +89,8 @@ export class ClientConnection {
   }
 
   /**
-   * Any message shows the client that it is connected, so its session must not expire while this server leaves its
-   * pings unread (SESS-7.7). A client that does not read its messages has caused the pause itself.
+   * Tells the server that it leaves this client's pings unread, so that the session does not expire while the client
+   * believes that it is connected (SESS-7.7). A client that does not read its messages has caused the pause itself.
    */
   private reportIfHeld(): void {
     const { dispatch, turn } = this.shared
@@ -99,7 +99,7 @@ export class ClientConnection {
     dispatch({ kind: 'ClientHeld', connection: this.id })
   }
 
-  /** A wrong `digest` password only yields another identity, so this line is its only trace. */
+  /** Logs the connection's first NOAUTH. This is the only trace of a wrong `digest` password. */
   private reportDenial(): void {
     if (this.wasDenied) return
     this.wasDenied = true
@@ -178,7 +178,7 @@ export class ClientConnection {
     return { ...reason, detail: reason.detail === undefined ? facts : `${reason.detail}; ${facts}` }
   }
 
-  /** Before the session request, a huge length is probably the start of another protocol. */
+  /** Explains an invalid frame. Before the session request, a huge length is probably the start of another protocol. */
   private explainFrame(error: WireError): Reason {
     if (error.length === undefined) return malformed(error)
     if (!this.isKnownToServer)

@@ -2,7 +2,7 @@
  * Encodes the output for one client. A large reply is encoded only as the socket drains, and so is a medium one for a
  * slow reader. Until then they reference the tree's data without copying it.
  *
- * Invariant: each unfinished response has one hold, which is both in `holds` and in the port's `retention`.
+ * Invariant: the memory that such a response keeps alive is charged once, as a `Hold` in `holds` and in `retention`.
  */
 import type { FourLetterWord } from '../../admin/four-letter-words.js'
 import { problemOf } from '../../host/runtime/problem.js'
@@ -22,7 +22,7 @@ export class ResponseWriter {
     private readonly shared: Shared,
   ) {}
 
-  /** Encodes a message, or closes the connection if that fails. */
+  /** Encodes a message at once, or streams it if it is a large reply. Closes the connection if that fails. */
   write(message: ClientMessage): void {
     const { connection } = this
     const { encoder, statistics } = this.shared
@@ -98,7 +98,9 @@ export class ResponseWriter {
     this.shared.statistics.recordSize('Reply', bytes)
   }
 
-  /** Groups a reply's arrays into bursts. An empty array ends its burst, because it asks for a pause. */
+  /**
+   * Groups a reply's arrays into bursts, each for one socket write. An empty array asks for a pause and ends its burst.
+   */
   private *inBursts(arrays: Iterable<Uint8Array>): Generator<Chunk, void> {
     let burst: Uint8Array[] = []
     let bytes = 0

@@ -85,8 +85,8 @@ export class Throttle {
   }
 
   /**
-   * A client may send closeSession and leave at once, so its waiting requests still run. An abandoned session request
-   * must not, because it would take the session from the client's next connection.
+   * Runs the waiting requests of a client that has left, because one may be closeSession. A waiting session request is
+   * dropped, because it would take the session from the client's next connection.
    */
   endInput(reason: Reason): void {
     if (!this.receiver.hasSession) return this.connection.close(reason)
@@ -139,7 +139,7 @@ export class Throttle {
     this.dispatchFrames()
   }
 
-  /** A ping or a login passes even if the disk or the client is slow. */
+  /** Whether a frame must wait. A ping or a login passes even if the disk or the client is slow. */
   private isBlocked(frame: Uint8Array): boolean {
     const { connection } = this
     const { backlog } = this.shared

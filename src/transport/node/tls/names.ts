@@ -50,7 +50,7 @@ export const tlsPeerOf = (socket: Socket): TlsPeer | undefined => {
 }
 
 /** Reads a server certificate from `zab init`. Returns undefined for any other certificate. */
-export const serverCertificateOf = (certificate: X509Certificate | undefined): ServerCertificate | undefined => {
+const serverCertificateOf = (certificate: X509Certificate | undefined): ServerCertificate | undefined => {
   const id = certifiedIdOf(certificate?.subject, certificate?.issuer)
   if (certificate === undefined || id === undefined) return undefined
   return { id, isValidForHost: (host) => isValidForHost(certificate, host) }

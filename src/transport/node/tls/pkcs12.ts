@@ -153,7 +153,7 @@ const iterationsOf = ({ pki }: Libraries, algorithm: Pki.AlgorithmIdentifier): n
   return new pki.PBKDF2Params({ schema }).iterationCount
 }
 
-/** The lower bound also rejects very large counts, which asn1js reports as 0. */
+/** Limits the work of deriving a key. The lower bound also rejects very large counts, which asn1js reports as 0. */
 const checkIterations = (count: number): void => {
   if (count < 1 || count > limits.keyStoreIterations)
     throw new Error(`a key derivation iteration count is not between 1 and ${limits.keyStoreIterations}`)

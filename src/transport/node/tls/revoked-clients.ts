@@ -26,11 +26,11 @@ import { readText } from '../../../host/small-file.js'
 import { remoteOf } from '../../listener.js'
 import type { StoreProblem } from './store.js'
 
-const memoryOf = (trustStore: string): string => `${trustStore}.revoked`
+const revocationsFileOf = (trustStore: string): string => `${trustStore}.revoked`
 
 /** Returns the revocations that a server has ever loaded from this trust store. */
 export const readRemembered = async (trustStore: string): Promise<Either<StoreProblem, Revocations>> => {
-  const file = memoryOf(trustStore)
+  const file = revocationsFileOf(trustStore)
   const text = await readText(smallFiles, file)
   if (isLeft(text)) {
     const { code, reason, remedy } = text.left
@@ -91,7 +91,7 @@ export class RevokedClients {
       )
     const mustWrite = revocationsBeyond(remembered, this.revocations).size > 0
     this.writing = this.writing
-      .then(() => (mustWrite ? remember(memoryOf(trustStore), this.revocations) : undefined))
+      .then(() => (mustWrite ? remember(revocationsFileOf(trustStore), this.revocations) : undefined))
       .catch((error: unknown) =>
         log.error(`cannot record the revocations: ${problemOf(error)}`, 'tls.revocation-at-risk'),
       )

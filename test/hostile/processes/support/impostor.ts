@@ -82,7 +82,7 @@ export const impersonate = async (
       sendVote(from, notification.right.round, notification.right.vote.leader === id ? 'LEADING' : 'LOOKING')
     },
     transport: plaintext,
-    exclusion: { refusalOf: () => undefined, watch: () => undefined },
+    memberRule: { refusalOf: () => undefined, watch: () => undefined },
     checkAdmission: () => ({ kind: 'Member' }),
     log: { ...silentLog, ended: () => undefined },
   })
