@@ -36,7 +36,6 @@ export const bytesOf = (data: Data): Uint8Array | null =>
 /** A server stores a TTL in 40 bits. */
 export const MAX_TTL_MS = 2 ** 40 - 1
 
-/** Validation of {@link CreateOptions}. */
 export const createRules: Rules<CreateOptions> = {
   ephemeral: flag,
   sequential: flag,

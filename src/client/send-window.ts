@@ -22,7 +22,7 @@ export interface Departure {
 }
 
 /** The share of the session timeout within which a response should arrive. */
-export const PROMPT_SHARE = 1 / 6
+export const RESPONSE_TIME_SHARE = 1 / 6
 /** The most that the window grows per round trip, because later responses may be larger than the measured ones. */
 const MAX_GROWTH = 4
 /**
@@ -72,7 +72,7 @@ export class SendWindow {
     const { first, inFlight } = this
     this.inFlight = { bytes: inFlight.bytes - load.bytes, reads: inFlight.reads - load.reads }
     this.lastArrivalMs = nowMs
-    const factor = Math.min((PROMPT_SHARE * this.timeoutMs) / (nowMs - sentMs), this.isFull ? MAX_GROWTH : 1)
+    const factor = Math.min((RESPONSE_TIME_SHARE * this.timeoutMs) / (nowMs - sentMs), this.isFull ? MAX_GROWTH : 1)
     this.allowed = {
       bytes: Math.max(factor * ahead.bytes, first.bytes),
       reads: Math.max(factor * ahead.reads, factor < 1 ? 0 : first.reads),

@@ -49,7 +49,6 @@ const ended: Readonly<Record<WatchedEvent['type'], readonly WatcherKind[]>> = {
   SessionEnded: ALL,
 }
 
-/** Returns a record with a fresh value for each kind of watch. */
 const byKind = <A>(make: () => A): Readonly<Record<WatcherKind, A>> => ({
   data: make(),
   exist: make(),
@@ -139,7 +138,6 @@ export class WatchTable<A> {
     const requests: SetWatches[] = []
     let paths = byKind((): string[] => [])
     let bytes = 0
-    /** Turns the collected paths, if any, into a request and starts an empty batch. */
     const finishRequest = (): void => {
       if (bytes > 0) requests.push(requestFor(paths, since))
       paths = byKind(() => [])

@@ -75,7 +75,6 @@ const SHARE_AFTER_SILENCE = 1 / 5
  */
 const MAX_SHARE = 1 / 2
 
-/** Validation of {@link SessionOptions}. */
 export const sessionRules: Rules<SessionOptions> = {
   sessionTimeoutMs: integer(1, MAX_INT32),
   requestTimeoutMs: limit,

@@ -152,7 +152,7 @@ const DEFAULT_MAX_REQUEST_BYTES = 1_048_575
 /** The size of a smaller request is an unlikely cause, so mentioning it would mislead. */
 const NOTABLE_REQUEST_BYTES = 1024
 
-/** A server closes the connection after a request above its limit, and does not say why. */
+/** Returns a hint that the request's size may have cost the connection, because a server closes it without a reason. */
 const sizeAsCause = (request: ClientOperation): string | undefined => {
   const writer = new Writer()
   encodeClientRequest(writer, { xid: 0, request })

@@ -41,7 +41,6 @@ const prefix: Rule = (value, name) => path(typeof value === 'string' ? `${value}
 
 const { acl } = createRules
 const bytes = rule('a Uint8Array or null', (value) => value === null || isBytes(value))
-/** Validates the data of a node. */
 export const data = rule(
   'a string, a Uint8Array or null',
   (value) => value === null || typeof value === 'string' || isBytes(value),

@@ -18,7 +18,6 @@ export interface Stat extends Omit<ServerStat, 'czxid' | 'mzxid' | 'pzxid'>, Jso
   readonly pzxid: bigint
 }
 
-/** Converts the stat in a response. */
 export const statOf = (stat: ServerStat): Stat =>
   withJson({ ...stat, czxid: signed(stat.czxid), mzxid: signed(stat.mzxid), pzxid: signed(stat.pzxid) })
 

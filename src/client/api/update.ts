@@ -69,9 +69,9 @@ export class Update<D extends Data> {
 
   private async apply(): Promise<D> {
     // The version check refuses a stale input, but it cannot undo an error that the function throws because of one.
-    await this.persist(() => this.client.sync(this.path, this.waiting))
+    await this.retrying(() => this.client.sync(this.path, this.waiting))
     for (;;) {
-      const node = await this.persist(() => this.read())
+      const node = await this.retrying(() => this.read())
       const data = validateChanged(this.path, this.change(node))
       // The caller may modify its bytes while the update still needs them for a proof.
       const bytes = data === null ? null : new Uint8Array(bytesOf(data) ?? [])
@@ -95,7 +95,7 @@ export class Update<D extends Data> {
   private async create(bytes: Uint8Array | null): Promise<boolean> {
     const { client, path, waiting } = this
     const options = { ...waiting, acl: this.options.acl }
-    const parent = await this.persist(async () => {
+    const parent = await this.retrying(async () => {
       const found = await this.readParent()
       if (found !== undefined || path === '/') return found
       await client.mkdirp(this.parentPath(), options).catch(ignoring('NONODE'))
@@ -129,10 +129,12 @@ export class Update<D extends Data> {
     }
   }
 
-  /** Returns if the write without a response has failed, and another one is worth trying. Otherwise throws. */
+  /**
+   * Returns only if the node proves that the lost write has failed, and another one is worth trying. Otherwise throws.
+   */
   private async resolveDoubt(error: unknown, isDisproved: () => Promise<boolean>): Promise<void> {
-    await this.persist(() => flushWrites(this.client, this.path, this.waiting))
-    this.isInDoubt = !(await this.persist(isDisproved))
+    await this.retrying(() => flushWrites(this.client, this.path, this.waiting))
+    this.isInDoubt = !(await this.retrying(isDisproved))
     if (this.isInDoubt) throw this.failure(error)
     if (!mayBeOversized(error)) return
     this.lostCount += 1
@@ -154,7 +156,7 @@ export class Update<D extends Data> {
   }
 
   /** Repeats requests that are safe to repeat, across connection losses. */
-  private async persist<A>(requests: () => Promise<A>): Promise<A> {
+  private async retrying<A>(requests: () => Promise<A>): Promise<A> {
     try {
       return await retry(requests, () => pause(this.session, this.stopped.signal))
     } catch (error) {
@@ -177,7 +179,7 @@ const disprovesSet = (before: Stat, bytes: Uint8Array | null, now: NodeContent |
   if (now?.stat.czxid !== before.czxid) return false
   // The version is a 32-bit integer that wraps around.
   const isNextVersion = now.stat.version === ((before.version + 1) | 0)
-  return now.stat.mzxid === before.mzxid || (isNextVersion && !holds(now, bytes))
+  return now.stat.mzxid === before.mzxid || (isNextVersion && !hasData(now, bytes))
 }
 
 /** The same for a create. A node that was deleted again leaves a trace only in the stat of its parent. */
@@ -190,9 +192,9 @@ const disprovesCreate = (
   if (parentBefore === undefined || parentNow?.czxid !== parentBefore.czxid) return false
   // `cversion` counts both creations and deletions, and `childCount` is their difference.
   if (parentNow.cversion - parentNow.childCount !== parentBefore.cversion - parentBefore.childCount) return false
-  return now === undefined || (now.stat.version === 0 && !holds(now, bytes))
+  return now === undefined || (now.stat.version === 0 && !hasData(now, bytes))
 }
 
-/** Null counts as empty data, so that no proof depends on a server that keeps the two apart. */
-const holds = ({ data }: NodeContent, bytes: Uint8Array | null): boolean =>
+/** Whether the node has these bytes. Null counts as empty, so that no proof depends on a server keeping them apart. */
+const hasData = ({ data }: NodeContent, bytes: Uint8Array | null): boolean =>
   data.length === (bytes?.length ?? 0) && data.every((byte, index) => byte === bytes?.[index])

@@ -47,8 +47,8 @@ const currentTimers = (): Timers => globals[SIMULATED]?.() ?? realTimers()
 /** On some systems, `os.uptime` counts whole seconds. */
 const UPTIME_STEP_MS = 1000
 
-/** Returns the lead of a clock that includes sleep over Node's monotonic clock, or undefined if a sandbox hides it. */
-const readLeadMs = (): number | undefined => {
+/** Returns the system's uptime minus the process's, which grows only during sleep. Undefined if a sandbox hides it. */
+const readUptimeGapMs = (): number | undefined => {
   try {
     return 1000 * (os.uptime() - process.uptime())
   } catch {
@@ -59,14 +59,14 @@ const readLeadMs = (): number | undefined => {
 const watchSleep: NonNullable<Clock['watchSleep']> = (onWake) => {
   // Simulated time has no gaps.
   if (globals[SIMULATED]?.() !== undefined) return () => undefined
-  let knownMs = readLeadMs()
+  let knownMs = readUptimeGapMs()
   const check = (): void => {
     timer.refresh()
-    const leadMs = readLeadMs()
-    if (leadMs === undefined) return
-    const missedMs = leadMs - (knownMs ??= leadMs)
+    const gapMs = readUptimeGapMs()
+    if (gapMs === undefined) return
+    const missedMs = gapMs - (knownMs ??= gapMs)
     if (Math.abs(missedMs) <= UPTIME_STEP_MS) return
-    knownMs = leadMs
+    knownMs = gapMs
     if (missedMs > 0) onWake(missedMs)
   }
   const timer = realTimers().setTimeout(check, limits.sleepCheckMs).unref()

@@ -39,7 +39,6 @@ export interface ConnectOptions extends SessionOptions {
 
 const tlsVersion = oneOf(['TLSv1.2', 'TLSv1.3'])
 
-/** Validation of {@link ConnectOptions}. */
 export const connectOptions = optionsOf<ConnectOptions>({
   ...sessionRules,
   tls: optionsOf<ClientTls>({

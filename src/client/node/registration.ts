@@ -101,7 +101,7 @@ export const register = async (
     if (!ended.signal.aborted) lastFailure = error
     guarded(options.onRetry)(error)
   }
-  const openNoting: OpenSession = (stop) =>
+  const openRecordingFailure: OpenSession = (stop) =>
     Promise.try(open, stop).catch((error: unknown) => {
       // The abort can come before the first `connect` has timed out. Its error then names the last failed attempt.
       if (isError(error, 'ABORTED') && error.reason !== undefined) lastFailure ??= error
@@ -109,7 +109,7 @@ export const register = async (
     })
   const work = (client: Client, stop: AbortSignal): Promise<void> =>
     retainSession({ client, path, open, onRetry }, stop, (signal) => keep(client, node, { signal, onRetry }, onOwned))
-  const running = runInSessions(openNoting, work, { signal: ended.signal, onRetry })
+  const running = runInSessions(openRecordingFailure, work, { signal: ended.signal, onRetry })
   await Promise.race([owned, running.catch((error: unknown) => ended.abort(error))])
   signal?.removeEventListener('abort', cancel)
   if (ended.signal.aborted) {

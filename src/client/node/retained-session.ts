@@ -64,7 +64,10 @@ const watchOutages = async (owner: Owner, session: ApplicationSession, signal: A
   }
 }
 
-/** The witness's session was created after the owner's node, so its server cannot be too far behind to show that node. */
+/**
+ * Follows the owner's node in a second session, the witness. While the owner has the node, it reconnects as the witness
+ * has, and otherwise it is closed. The witness is younger than the node, so its server cannot be too far behind.
+ */
 const resumeOrClose = async ({ client, path }: Owner, witness: Client, signal: AbortSignal): Promise<void> => {
   const transport = SessionClient.sessionOf(witness)?.transport
   for await (const node of witness.follow(path, { signal })) {

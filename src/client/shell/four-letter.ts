@@ -28,7 +28,6 @@ export const fourLetter = (
     const parts: Buffer[] = []
     let bytes = 0
     const socket = dial({ host, port })
-    /** Releases the timer and the socket, and reports the result. */
     const end = (result: Either<string, string>): void => {
       clearTimeout(timer)
       socket.destroy()

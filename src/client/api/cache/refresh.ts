@@ -56,8 +56,8 @@ export const refresh = async (
 }
 
 /**
- * Returns the nodes whose data must be read. Adds the others to `parents` if they have children, because no stat shows
- * that a hidden child has become readable.
+ * Compares the stats of large nodes with the view, and returns the nodes whose data must be read. Adds each unchanged
+ * parent to `parents`, because its stat does not show that a new ACL has made a child readable.
  */
 const withoutUnchanged = async (
   view: View,
@@ -75,7 +75,7 @@ const withoutUnchanged = async (
   return nodes.filter(({ path }) => !unchanged.has(path))
 }
 
-/** Removes a node that is missing or hidden. A hidden root is an error, because it would look like an empty tree. */
+/** Removes a missing or unreadable node. An unreadable root is an error, because it would look like an empty tree. */
 const removeAbsent = (view: View, path: string, result: MultiReadResult): void => {
   if (path === view.root && result.op === 'error' && result.error === errorCode.NOAUTH)
     throw new ZooKeeperError('NOAUTH', 'refused', { path, reason: 'a cache needs the READ permission on its root' })

@@ -45,7 +45,7 @@ export class Replica {
   private changed = new TextSet()
   /** The paths that the audit has yet to visit in its current pass, and those that are due. */
   private unaudited: string[] = []
-  private audited: readonly string[] = []
+  private dueForAudit: readonly string[] = []
   private cancelAudit: (() => void) | undefined
   private wake: (() => void) | undefined
 
@@ -99,7 +99,7 @@ export class Replica {
 
   private hasWork(): boolean {
     if (this.watch !== 'active') return this.watch === 'missing'
-    return this.hasGap || this.hasOverlap || this.changed.size + this.waiters.size + this.audited.length > 0
+    return this.hasGap || this.hasOverlap || this.changed.size + this.waiters.size + this.dueForAudit.length > 0
   }
 
   private async runRound(): Promise<void> {
@@ -109,14 +109,14 @@ export class Replica {
     if (this.hasOverlap) await this.retry(() => this.checkWatch())
     // The events of all earlier writes arrive before this response (SESS-6).
     if (waiters.length > 0) await this.retry(() => client.sync(view.root, { signal }))
-    const { hasGap, changed, audited } = this
+    const { hasGap, changed, dueForAudit } = this
     this.hasGap = false
     this.changed = new TextSet()
-    this.audited = []
+    this.dueForAudit = []
     if (hasGap) await refresh(view, reader, view.size === 0 ? [view.root] : view.paths(), 'all')
     else {
       await refresh(view, reader, changed.keys(), 'added')
-      await refresh(view, reader, audited, 'all')
+      await refresh(view, reader, dueForAudit, 'all')
     }
     if (!this.isComplete()) return
     this.setState('current')
@@ -176,7 +176,7 @@ export class Replica {
   private scheduleAudit(): void {
     this.cancelAudit = this.session.transport.setTimer(AUDIT_MS, () => {
       if (this.unaudited.length === 0) this.unaudited = this.view.paths()
-      this.audited = this.view.size === 0 ? [this.view.root] : this.unaudited.splice(-AUDIT_NODES)
+      this.dueForAudit = this.view.size === 0 ? [this.view.root] : this.unaudited.splice(-AUDIT_NODES)
       this.scheduleAudit()
       this.wake?.()
     })

@@ -86,7 +86,7 @@ export class View {
 }
 
 /**
- * The version would not suffice, because it starts again when a node is deleted and created. The data counts too,
+ * Compares the mzxid, because the version starts again when a node is deleted and created. Compares the data too,
  * because a server changes the usage of a quota without a transaction.
  */
 const isSame = (one: CachedNode, other: CachedNode): boolean =>
