@@ -47,7 +47,6 @@ export type Verdict =
 
 export const consistent: Verdict = { kind: 'Consistent' }
 
-/** Returns a `Violation` verdict with the calls that demonstrate the violation. */
 export const violated = (clause: string, what: string, ...calls: readonly Call[]): Violation => ({
   kind: 'Violation',
   clause,
@@ -55,7 +54,6 @@ export const violated = (clause: string, what: string, ...calls: readonly Call[]
   calls,
 })
 
-/** Returns an `Inconclusive` verdict with its reason. */
 export const inconclusive = (why: string): Verdict => ({ kind: 'Inconclusive', why })
 
 /** The maximum length of a quoted response, in characters. A response can list thousands of children. */

@@ -58,7 +58,6 @@ export interface PartialResult extends Omit<Result, 'stat' | 'results'> {
   readonly isThrown?: true
 }
 
-/** Returns a result that consists of an error code. */
 export const failed = (error: ErrorName): Result => ({ error })
 
 /** Returns whether every recorded field matches the result. The order of children is ignored. */
@@ -173,7 +172,6 @@ export const showResult = (result: PartialResult): string => {
   return ['OK', ...parts].join(' ')
 }
 
-/** Formats one ACL entry. */
 export const showAcl = ({ permissions, id }: Acl): string => `${id.scheme}:${id.id}:${permissions}`
 
 /** Formats data as text if it is printable ASCII, and otherwise as byte values. */

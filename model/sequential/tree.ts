@@ -190,10 +190,8 @@ export const statOf = (tree: Tree, path: string, node: Node): NodeStat => {
   return { czxid, mzxid, pzxid, version, cversion, aversion, ephemeralOwner, dataLength, childCount }
 }
 
-/** Returns the size of a node's data in bytes. */
 export const lengthOf = (data: Uint8Array | null | undefined): number => data?.length ?? 0
 
-/** Serializes a node with all its fields. */
 const showNode = (path: string, node: Node): string => {
   const zxids = [node.czxid, node.mzxid, node.pzxid].map((zxid) => `${zxid.epoch}:${zxid.counter}`).join()
   const acl = node.acl.map(showAcl).join()

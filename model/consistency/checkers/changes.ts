@@ -10,7 +10,7 @@ import type { PartialResult } from '../../sequential/result.js'
 import type { Call } from '../history/history.js'
 import { append } from '../lists.js'
 import type { AppliedWrite } from './replay.js'
-import { parentOf } from '../history/touches.js'
+import { parentOf } from '../../sequential/tree.js'
 
 export interface NodeChange {
   readonly zxid: Zxid

@@ -90,8 +90,8 @@ const checkSessionOrder = ({ xid, isRefused }: Commit, call: Call, before: Call 
     : undefined
 
 /**
- * A closeSession may commit out of order, because servers also accept it on an earlier connection of the session
- * (SESS-4). Any writes ordered after the close fail, so the successful writes remain in order.
+ * Whether a closeSession explains why two writes committed out of order. Servers also accept it on an earlier
+ * connection (SESS-4). Any writes ordered after the close fail, so the successful writes remain in order.
  */
 const isLateClose = (before: Call, call: Call): boolean =>
   before.operation.op === 'closeSession' || (call.operation.op === 'closeSession' && call.outcome.kind === 'unknown')

@@ -11,6 +11,7 @@ import type { SessionId } from '../../../src/service/session.js'
 import { TextMap } from '../../../src/collections/text-map.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, requestKey } from '../history/history.js'
+import { partsOf } from '../history/touches.js'
 import { firstIndex } from '../lists.js'
 import type { Verdict } from '../verdict.js'
 import { all, consistent, violated } from '../verdict.js'
@@ -25,13 +26,13 @@ export const checkFreshness = (history: History): Verdict =>
 /** A sync must cover all that any client had written or read before the sync began. */
 const checkLinearizableSyncs = ({ calls, syncs = [] }: History): Verdict => {
   /** The responses that had the highest zxid so far when they arrived. A zxid with the counter 0 names no write. */
-  const records: CompletedCall[] = []
+  const maxima: CompletedCall[] = []
   for (const call of calls.filter(isCompleted).sort((one, other) => one.outcome.returned - other.outcome.returned)) {
     const { zxid } = call.outcome
-    if (zxid.counter > 0 && Zxids.isAfter(zxid, records.at(-1)?.outcome.zxid ?? Zxids.ZERO)) records.push(call)
+    if (zxid.counter > 0 && Zxids.isAfter(zxid, maxima.at(-1)?.outcome.zxid ?? Zxids.ZERO)) maxima.push(call)
   }
   for (const sync of syncs) {
-    const last = records[firstIndex(records, ({ outcome }) => outcome.returned >= sync.invoked) - 1]
+    const last = maxima[firstIndex(maxima, ({ outcome }) => outcome.returned >= sync.invoked) - 1]
     if (last !== undefined && Zxids.isAfter(last.outcome.zxid, sync.zxid))
       return violated('READ-2', `${showSync(sync)} misses a write that a client had seen before the sync began`, last)
   }
@@ -55,14 +56,14 @@ const checkInterruptedWrites = (history: History): Verdict => {
   return consistent
 }
 
-/** A server refuses a request before the login at once. It reads nothing, so it need not wait for the barrier (SESS-8.3). */
+/** Whether a response reflects the tree. A refusal before the SASL login does not, so it may come early (SESS-8.3). */
 const showsState = (call: Call): call is CompletedCall =>
   isCompleted(call) && call.outcome.result.error !== 'SESSIONCLOSEDREQUIRESASLAUTH'
 
 /** Returns the zxid at which a write took effect, or undefined if the history does not show that it did. */
 type Placement = (write: Call) => Zxid | undefined
 
-/** The leader refuses a write whose session has moved or ended. */
+/** Places writes by the commit log. A write whose session has moved or ended is logged, but has no effect. */
 const zxidsFromCommits = ({ calls, commits = [] }: History): Placement => {
   const operations = new Map(calls.map(({ session, xid, operation }) => [requestKey(session, xid), operation]))
   const zxids = new Map<string, Zxid>()
@@ -76,7 +77,7 @@ const zxidsFromCommits = ({ calls, commits = [] }: History): Placement => {
   return ({ session, xid }) => zxids.get(requestKey(session, xid))
 }
 
-/** If only one call can have created a node, then the node's stat shows the zxid of that call. */
+/** Places a create by the czxid in a stat of its node, if no other call can have created that node. */
 const zxidsFromStats = ({ calls }: History): Placement => {
   const creations = calls.flatMap((call) => createdPathsOf(call).map((path) => ({ call, path })))
   const creationsByPath = TextMap.groupBy(creations, ({ path }) => path)
@@ -89,8 +90,6 @@ const zxidsFromStats = ({ calls }: History): Placement => {
   return (write) => zxids.get(write)
 }
 
-/** A sequential node has a longer path than its request, so it matches no entry. */
-const createdPathsOf = ({ operation }: Call): readonly string[] =>
-  (operation.op === 'multi' ? operation.operations : [operation]).flatMap((each) =>
-    'flags' in each ? [each.path ?? ''] : [],
-  )
+/** Returns the paths that a call asks to create. A sequential node gets a longer path, so no stat matches it. */
+const createdPathsOf = (call: Call): readonly string[] =>
+  partsOf(call).flatMap((each) => ('flags' in each ? [each.path ?? ''] : []))

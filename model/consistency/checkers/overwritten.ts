@@ -112,7 +112,7 @@ const factOf = ({ operation, outcome }: CompletedCall): Fact | undefined => {
 
 const NEED_THEIR_NODE: readonly string[] = ['exists', 'getData', 'getChildren', 'getChildren2', 'setData', 'delete']
 
-/** Returns false for the initial nodes, and for a name that a sequential create may have produced. */
+/** Whether only requests with this path can change the node. False for initial nodes and possibly sequential names. */
 const hasOnlyNamedWrites = (path: string): boolean =>
   path.length > 1 && !path.startsWith('/zookeeper') && !/\d{9}$/.test(path)
 
@@ -160,12 +160,12 @@ const indexBy = (
   rank: 'start' | 'end',
 ): Latest => {
   // For each key, the periods whose rank exceeds that of all periods with an earlier bound.
-  const records = new TextMap<Period[]>()
+  const maxima = new TextMap<Period[]>()
   for (const [key, list] of periods.entries())
     for (const period of list.toSorted((one, other) => one[bound] - other[bound]))
-      if (period[rank] > (records.get(key)?.at(-1)?.[rank] ?? -Infinity)) append(records, key, period)
+      if (period[rank] > (maxima.get(key)?.at(-1)?.[rank] ?? -Infinity)) append(maxima, key, period)
   return (key, time) => {
-    const list = records.get(key) ?? []
+    const list = maxima.get(key) ?? []
     return list[firstIndex(list, (period) => period[bound] >= time) - 1]
   }
 }

@@ -6,11 +6,12 @@
  */
 import * as Zxids from '../../../src/core/zxid.js'
 import { differencesOf, matchesResult } from '../../sequential/result.js'
+import { parentOf } from '../../sequential/tree.js'
 import type { Call, CompletedCall, History } from '../history/history.js'
 import { isCompleted, isWrite, showEvent } from '../history/history.js'
 import type { StatZxid } from '../history/stats.js'
 import { hasEffect } from '../history/positions.js'
-import { dataKey, namedPathsOf, parentOf, touchedKeys, writtenDataKeys } from '../history/touches.js'
+import { dataKey, namedPathsOf, touchedKeys, writtenDataKeys } from '../history/touches.js'
 import { compareChildren, mismatch } from '../mismatch.js'
 import type { Constraint, ModelStep } from '../search/constraint.js'
 import type { HistoryOrder, Mismatch, Trail } from '../search/history-order.js'
@@ -119,7 +120,7 @@ const describeMismatch = (history: History, call: CompletedCall, { expected, tra
   const { operation } = call
   // Only reads have a `watch` field.
   const changes = 'watch' in operation ? changesTo([`data ${operation.path}`, `child ${operation.path}`]) : []
-  const missed = firstMissedBy(history, call, steps, new Set(changes))
+  const missed = missedChangeOf(history, call, steps, new Set(changes))
   if (missed === undefined) {
     const writes = callsOf(changesTo(keysBehind(call, expected)).slice(-2))
     return { ...violation, calls: [...writes, ...failedWritesBehind(history, call, writes.at(-1)), call] }
@@ -186,7 +187,7 @@ const stepsOf = (trail: Trail): readonly ModelStep[] => {
 }
 
 /** Replays the steps, and returns the last of the changes before which the read's response was right. */
-const firstMissedBy = (
+const missedChangeOf = (
   history: History,
   { session, operation, outcome }: CompletedCall,
   steps: readonly ModelStep[],

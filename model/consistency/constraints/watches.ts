@@ -84,7 +84,7 @@ export const watchConstraint = (
   }
 }
 
-/** Returns false if the watch's read shows the zxid of the last change that could have triggered the watch. */
+/** Whether the result of the watch's read can recur after a change. It cannot if its stat has the last change's zxid. */
 const canRecur = (span: WatchSpan | undefined): boolean =>
   span !== undefined && span.read.outcome.result.stat?.[span.key.startsWith('data') ? 'mzxid' : 'pzxid'] === undefined
 

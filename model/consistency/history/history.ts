@@ -179,7 +179,6 @@ const READS: Readonly<Record<ReadRequest['op'], true>> = {
   multiRead: true,
 }
 
-/** Returns whether the operation opens or closes a session. */
 export const isSessionOperation = ({ op }: Operation): boolean => op === 'createSession' || op === 'closeSession'
 
 /** Compares two completed calls by the zxids of their responses. */

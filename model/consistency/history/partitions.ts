@@ -78,7 +78,6 @@ const keyOf = (operation: { readonly path: string; readonly flags?: number }): s
   return path === '' || isNumberedByRoot ? '/' : `/${path.split('/')[1] ?? ''}`
 }
 
-/** Creates a union-find structure over strings. */
 const makeUnionFind = () => {
   const parents = new TextMap<string>()
   /** Returns the representative of the name's set, and compresses the path to it. */

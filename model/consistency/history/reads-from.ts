@@ -19,7 +19,10 @@ export const readersByValue = ({ calls }: History): ReadonlyTextMap<readonly Com
   return readers
 }
 
-/** Returns a test for calls that only set the data of nodes whose changes only a getData's value shows. */
+/**
+ * Returns a test for a *plain set*: a call that only sets data, at nodes for which the history has no stat, version
+ * condition or event. Only the value that a getData returns can show its effect.
+ */
 export const isPlainSetIn = ({ calls, events = [] }: History): ((call: Call) => boolean) => {
   // A quota makes the size of one node visible at other nodes.
   const hasQuotas = calls.flatMap(namedPathsOf).some((path) => path.startsWith('/zookeeper/'))

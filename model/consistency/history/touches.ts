@@ -8,11 +8,9 @@ import type { SessionId } from '../../../src/service/session.js'
 import { TextSet } from '../../../src/collections/text-map.js'
 import type { PartialResult } from '../../sequential/result.js'
 import type { Operation } from '../../sequential/service.js'
+import { parentOf } from '../../sequential/tree.js'
 import type { Call } from './history.js'
 import { isCompleted, isWrite } from './history.js'
-
-/** Returns the parent path. The root is its own parent. */
-export const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')))
 
 /** Returns the operations of a multi, or else the call's own operation. */
 export const partsOf = ({ operation }: Call): readonly (Operation | MultiOperation)[] =>
@@ -162,7 +160,6 @@ export const alwaysSetsField = (operation: Operation, field: ZxidField, path: st
 export const contradictsChildren = (operation: Operation, path: string, children: readonly string[]): boolean =>
   elementsOf(operation).some((element) => changesChildren(element, path) && !isReflectedIn(element, children))
 
-/** Compares two node values byte by byte. */
 const isEqual = (first: Uint8Array | null, second: Uint8Array | null): boolean =>
   first === second ||
   (first !== null &&

@@ -19,7 +19,6 @@ export interface Window {
   readonly before: Zxids.Zxid | undefined
 }
 
-/** Returns whether the zxid lies in the window. */
 export const isWithin = ({ after, before }: Window, zxid: Zxids.Zxid): boolean =>
   Zxids.isAfter(zxid, after) && (before === undefined || Zxids.isBefore(zxid, before))
 
@@ -49,8 +48,8 @@ interface KnownZxids {
 }
 
 /**
- * An indeterminate write follows its session's earlier calls, and every call that returned before it was invoked. It
- * precedes its session's later writes. A later read is no bound, because on a new connection it may be ordered first.
+ * Returns the window of an indeterminate write: after its session's earlier calls and every call that returned before
+ * its invocation, and before its session's later writes. A later read is no bound, because it may overtake the write.
  */
 const writeWindow = ({ ofSession, returnedBefore }: KnownZxids, { session, xid, invoked }: Call): Window => {
   const own = ofSession.get(session)

@@ -78,8 +78,6 @@ export interface Applied {
 export interface Linearization<Op> extends SearchResult {
   /** The next required operation of each thread at the furthest point of the search, sorted by return time. */
   readonly stuckAt: readonly Op[]
-  /** The largest number of required operations that one order contained. */
-  readonly farthest: number
 }
 
 /** Searches for an order of the threads' operations that the model accepts. */
@@ -104,7 +102,7 @@ export const linearize = <Op extends TimedOperation>(
     },
     maximumMoves,
   )
-  return { ...explored, stuckAt: stuckAt(position), farthest: position.farthest }
+  return { ...explored, stuckAt: stuckAt(position) }
 }
 
 /** The progress of each thread. Moves and backtracking mutate it in place. */
@@ -181,7 +179,7 @@ const seek = <Op extends TimedOperation>(position: Position<Op>, thread: number,
   }
 }
 
-/** Returns the thread's value in `openings`. */
+/** Returns the thread's earliest remaining invocation, or Infinity if its next operation is not the search's choice. */
 const openingOf = <Op extends TimedOperation>(position: Position<Op>, thread: number): number => {
   const index = position.at[thread] ?? 0
   const operation = position.threads[thread]?.[index]

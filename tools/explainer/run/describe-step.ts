@@ -38,7 +38,7 @@ export const describeEvent = (event: ServerEvent, { peer: { role } }: Server): s
 }
 
 /** Formats the state, candidate and round of an election notification. */
-export const showNotification = ({ state, vote, round }: Notification): string =>
+const showNotification = ({ state, vote, round }: Notification): string =>
   `${state}, votes for ${vote.leader} in round ${round}`
 
 /** Describes a step's role change, effects and deliveries, in that order. A broadcast is listed once. */

@@ -42,7 +42,7 @@ export const clientFlightOf = (before: View, after: View): ClientFlight | undefi
 }
 
 /** Returns the time that a reader needs for a caption. */
-export const readingMs = ({ headline, detail = '' }: Caption): number =>
+const readingMs = ({ headline, detail = '' }: Caption): number =>
   MIN_READING_MS + READING_MS_PER_CHARACTER * (headline.length + detail.length)
 
 /** Returns the playback time between two consecutive moments, without the time to read a caption. */
