@@ -11,7 +11,7 @@ const SUSPICION_MS = 600
 const LONG_SUSPICION_MS = 3000
 
 const suspectsOf = ({ peer }: Server): readonly ServerId[] =>
-  [...peer.failedLeaders].filter(([, standing]) => standing !== 'Failed').map(([id]) => id)
+  [...peer.failedLeaders].filter(([, status]) => status !== 'Failed').map(([id]) => id)
 
 /** Checks how one step changes the server's record of failed leaders, and that the server obeys that record. */
 export const checkSuspicion = (context: Context, step: ObservedStep): void => {

@@ -29,17 +29,16 @@ const withTree = (server: Server, change: Partial<Server['database']['tree']>): 
 export const wrongTree: Trial = {
   isPossible: hasAppliedOne,
   run: ({ copy, expect, random, step: { after, before, event } }) => {
-    const standing = pick(random, ['Recovered', 'Confirmed', 'Tolerated'] as const)
+    const basis = pick(random, ['Recovered', 'Confirmed', 'Tolerated'] as const)
     const apache = before.peer.configuration.lastSeen.members.map(({ id }) => id).filter(() => isOneIn(random, 2))
     const learner = copy({
       ...withTree(before, { digest: before.database.tree.digest + 1n }),
-      trust: { ...before.trust, standing },
+      trust: { ...before.trust, basis },
       knownPeers: { ...before.knownPeers, otherImplementations: apache },
     })
     const effects = learner.receive(event)
-    const isSuspect =
-      standing === 'Recovered' || !('leader' in before.service && apache.includes(before.service.leader))
-    const subject = `with a wrong tree ${showValue({ standing, apache })}`
+    const isSuspect = basis === 'Recovered' || !('leader' in before.service && apache.includes(before.service.leader))
+    const subject = `with a wrong tree ${showValue({ basis, apache })}`
     expect('SM-5', `whether it first suspects its history ${subject}`, effects[0]?.kind === 'Suspect', isSuspect)
     if (isSuspect) return
     const actual = {

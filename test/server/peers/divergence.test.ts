@@ -169,7 +169,7 @@ it('trusts an empty disk, but not a log without a snapshot', () => {
   const entry = entryOf(contextAt(1, 1n), { type: 'createSession', timeoutMs: 1 }, undefined)
   const standings = [[], [entry]].map((entries) => {
     const durable = { ...emptyDisk, entries: Sequences.fromArray(entries) }
-    return recover({ kind: 'Started', durable, database: empty, applied: 0 }).standing
+    return recover({ kind: 'Started', durable, database: empty, applied: 0 }).basis
   })
   expect(standings).toEqual(['Confirmed', 'Recovered'])
 })
@@ -179,7 +179,7 @@ it.each([
   ['its leader runs Apache ZooKeeper', 3, 1, 'Tolerated'],
   ['a voter that runs Apache ZooKeeper may have led that epoch', 2, 0, 'Tolerated'],
   ['only a non-member runs Apache ZooKeeper', 9, 0, 'Confirmed'],
-])('judges a mismatch once, and tolerates it only if its digest may be wrong: %s', (_, other, epoch, standing) => {
+])('judges a mismatch once, and tolerates it only if its digest may be wrong: %s', (_, other, epoch, basis) => {
   const server = startWith().ensemble.server(1)
   const divergedAt = zxid(epoch, 1)
   const replica = {
@@ -188,6 +188,6 @@ it.each([
     knownPeers: { ...server.knownPeers, otherImplementations: [other] },
   }
   const { effects, state } = checkSuspicion(replica, { ...initial, divergedAt, mismatches: 1 })
-  expect(effects).toEqual(standing === 'Tolerated' ? [] : [{ kind: 'Suspect', divergedAt }])
-  expect([state.standing, isCheckDue(replica, state)]).toEqual([standing, false])
+  expect(effects).toEqual(basis === 'Tolerated' ? [] : [{ kind: 'Suspect', divergedAt }])
+  expect([state.basis, isCheckDue(replica, state)]).toEqual([basis, false])
 })
