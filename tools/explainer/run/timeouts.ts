@@ -5,7 +5,7 @@ import type { Peer } from '../../../src/core/peer.js'
 import type { Activity } from '../../../src/core/timer.js'
 import { ageActivity, initLimitTimer, leaderLivenessTimer, learnerLivenessTimer } from '../../../src/core/timer.js'
 import type { Frame, ServerFrame } from './frame.js'
-import { hasQuorum } from './standing.js'
+import { hasQuorum } from './status.js'
 
 /** The timers that change a server's role or close a connection. The others only repeat a message. */
 const SHOWN_TIMERS = ['liveness', 'phase.limit', 'election.finalize'] as const

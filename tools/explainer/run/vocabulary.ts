@@ -3,7 +3,7 @@ import type { Command } from '../../../simulation/world/command.js'
 import { showCommand } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Frame } from './frame.js'
-import type { Standing } from './standing.js'
+import type { Standing } from './status.js'
 
 /** The state of a server. */
 export const STANDINGS: Readonly<Record<Standing | 'frozen', string>> = {
