@@ -344,7 +344,7 @@ describe('the details', () => {
         entries: await readAll(page, '.entry rect, .key rect', paint('fill', 'stroke')),
         messages: await messageColours(),
         legend: await readAll(page, '.key .note'),
-        standings: await readAll(page, '.standing'),
+        statuses: await readAll(page, '.server-status'),
         faults: await readAll(page, '[data-server="1"] + .menu b'),
       }
       for (const values of Object.values(stage)) expect(values).not.toHaveLength(0)
@@ -354,7 +354,7 @@ describe('the details', () => {
         entries: await readAll(page, '.entry, .key', paint('backgroundColor', 'borderRightColor')),
         messages: await messageColours(),
         legend: await readAll(page, '.legend span', 'node.textContent.trim()'),
-        standings: await readAll(page, '.logs .standing'),
+        statuses: await readAll(page, '.logs .server-status'),
         faults: await readAll(page, '.controls fieldset + p button'),
       }).toEqual(stage)
       await page.click(control('details'))

@@ -1,7 +1,7 @@
 /** The table of servers and their logs. */
 import type { ServerView } from '../run/view.js'
 import { PROGRESS } from '../run/vocabulary.js'
-import { showStanding } from '../stage/draw-stage.js'
+import { showStatus } from '../stage/draw-stage.js'
 import { showTimeout } from '../stage/draw-timeouts.js'
 import { LOOKS, entryOf, shownZxids, snapshotNoteOf } from '../stage/entries.js'
 import type { Moment } from '../stage/narration.js'
@@ -39,9 +39,9 @@ export const Logs = ({ moment, active }: Properties) => {
         </thead>
         <tbody>
           {servers.map((server) => (
-            <tr key={server.id} class={`${server.standing}${active.has(server.id) ? ' active' : ''}`}>
+            <tr key={server.id} class={`${server.status}${active.has(server.id) ? ' active' : ''}`}>
               <th scope="row">
-                <b>{server.name}</b> <span class="standing">{showStanding(server)}</span>{' '}
+                <b>{server.name}</b> <span class="server-status">{showStatus(server)}</span>{' '}
                 <small>{describeRole(server)}</small>
                 {server.timeout === undefined ? null : (
                   <span class="visually-hidden">, {showTimeout(server.timeout, atMs)}</span>

@@ -2,7 +2,7 @@
 import type { Command } from '../../../simulation/world/command.js'
 import type { Cut } from '../run/frame.js'
 import type { MessageView, ServerView } from '../run/view.js'
-import { showStanding } from '../stage/draw-stage.js'
+import { showStatus } from '../stage/draw-stage.js'
 import { drawTimeout } from '../stage/draw-timeouts.js'
 import type { Point } from '../stage/shape.js'
 import { HEIGHT, SERVER_RADIUS, WIDTH, pointOf } from './geometry.js'
@@ -84,7 +84,7 @@ interface ServerProperties {
 /** Renders a server as a circle with its name, role and timeout. `state` holds extra CSS classes, each after a space. */
 const Server = ({ server, atMs, point: { x, y }, state, onChoose }: ServerProperties) => (
   <g
-    class={`server node ${server.isFrozen ? 'frozen' : server.standing}${state}`}
+    class={`server node ${server.isFrozen ? 'frozen' : server.status}${state}`}
     transform={`translate(${x} ${y})`}
     onClick={onChoose}
   >
@@ -92,8 +92,8 @@ const Server = ({ server, atMs, point: { x, y }, state, onChoose }: ServerProper
     <text class="name" y="1">
       {server.name}
     </text>
-    <text class="standing" y="16">
-      {showStanding(server)}
+    <text class="server-status" y="16">
+      {showStatus(server)}
     </text>
     {server.timeout === undefined ? null : elementOf(drawTimeout(server.timeout, atMs, SERVER_RADIUS))}
   </g>

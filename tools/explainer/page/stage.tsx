@@ -3,7 +3,7 @@ import { useMemo } from 'preact/hooks'
 import type { ServerView, View } from '../run/view.js'
 import { PROGRESS } from '../run/vocabulary.js'
 import { drawMessages } from '../stage/draw-messages.js'
-import { drawStage, showEpochs, showStanding } from '../stage/draw-stage.js'
+import { drawStage, showEpochs, showStatus } from '../stage/draw-stage.js'
 import { drawTimeouts, showTimeout } from '../stage/draw-timeouts.js'
 import { progressOf } from '../stage/entries.js'
 import { actionsFor } from '../stage/faults.js'
@@ -79,6 +79,6 @@ const describeServer = (server: ServerView, { logs, atMs }: View): string => {
   const newest = [...(logs.rows.get(server.id)?.values() ?? [])].slice(-3)
   const log = newest.map((cell) => `${cell.zxid} ${PROGRESS[progressOf(cell, server)]}`).join('; ')
   const timeout = server.timeout === undefined ? [] : [showTimeout(server.timeout, atMs)]
-  const state = [showStanding(server), ...showEpochs(server), ...timeout].join(', ')
+  const state = [showStatus(server), ...showEpochs(server), ...timeout].join(', ')
   return `Server ${server.name}, ${state}. Log: ${log || 'empty'}.`
 }

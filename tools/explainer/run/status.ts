@@ -10,13 +10,12 @@ import type { Frame, ServerFrame } from './frame.js'
  * - `stale-leader`: acts as an established leader, but has no such quorum.
  * - `joining`: follows or observes a leader, but is not up to date yet.
  */
-export type Standing =
+export type ServerStatus =
   'down' | 'looking' | 'candidate' | 'leader' | 'stale-leader' | 'joining' | 'follower' | 'observer'
 
 type Surroundings = Pick<Frame, 'servers' | 'cuts'>
 
-/** Returns the standing of a server in a frame. */
-export const standingOf = ({ isUp, state }: ServerFrame, frame: Surroundings): Standing => {
+export const statusOf = ({ isUp, state }: ServerFrame, frame: Surroundings): ServerStatus => {
   if (!isUp || state === undefined) return 'down'
   const { role } = state.peer
   switch (role.kind) {

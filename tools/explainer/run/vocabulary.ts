@@ -3,10 +3,10 @@ import type { Command } from '../../../simulation/world/command.js'
 import { showCommand } from '../../../simulation/world/command.js'
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { Frame } from './frame.js'
-import type { Standing } from './status.js'
+import type { ServerStatus } from './status.js'
 
 /** The state of a server. */
-export const STANDINGS: Readonly<Record<Standing | 'frozen', string>> = {
+export const STATUS_LABELS: Readonly<Record<ServerStatus | 'frozen', string>> = {
   down: 'crashed',
   frozen: 'frozen',
   looking: 'looking',

@@ -49,7 +49,7 @@ export const captionOfText = (text: string): Caption => {
 /** Describes an ensemble that commits writes, and suggests what to try next. */
 export const steadyCaption = (view: View): Caption | undefined => {
   const { servers } = view
-  const leader = servers.find(({ standing, isFrozen }) => standing === 'leader' && !isFrozen)
+  const leader = servers.find(({ status, isFrozen }) => status === 'leader' && !isFrozen)
   if (leader === undefined) return undefined
   const absent = servers.find((server) => server !== leader && (!isRunning(server) || isIsolated(server.id, view)))
   return {
@@ -143,10 +143,10 @@ const CHANGES = {
   Isolated: ['is isolated.', 'Its links to the other servers no longer carry messages. Clients can still reach it.'],
 } as const
 
-const changeCaption = (kind: keyof typeof CHANGES, { standing, name }: ServerView): Caption => {
+const changeCaption = (kind: keyof typeof CHANGES, { status, name }: ServerView): Caption => {
   const [predicate, detail] = CHANGES[kind]
   return {
-    headline: `${standing === 'leader' ? `The leader, server ${name},` : `Server ${name}`} ${predicate}`,
+    headline: `${status === 'leader' ? `The leader, server ${name},` : `Server ${name}`} ${predicate}`,
     detail,
   }
 }

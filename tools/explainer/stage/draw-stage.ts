@@ -1,7 +1,7 @@
 /** Draws everything that stands still: servers, links, clients, quorums and logs. Styles are in page/stage.css. */
 import type { ClientRead, ClientWrite } from '../run/frame.js'
 import type { ServerView, View } from '../run/view.js'
-import { PROGRESS, STANDINGS } from '../run/vocabulary.js'
+import { PROGRESS, STATUS_LABELS } from '../run/vocabulary.js'
 import * as Zxids from '../../../src/core/zxid.js'
 import { entryOf, shownZxids, snapshotNoteOf } from './entries.js'
 import type { Layout } from './layout.js'
@@ -32,11 +32,11 @@ export const drawStage = (
 // --- servers and links
 
 /** Returns the word that describes a server's role. */
-export const showStanding = ({ standing, isFrozen, vote }: ServerView): string => {
-  if (isFrozen) return STANDINGS.frozen
+export const showStatus = ({ status, isFrozen, vote }: ServerView): string => {
+  if (isFrozen) return STATUS_LABELS.frozen
   // A vote starts with the id of its candidate.
   const candidate = Number.parseInt(vote ?? '')
-  return standing === 'looking' && !Number.isNaN(candidate) ? `vote: ${candidate}` : STANDINGS[standing]
+  return status === 'looking' && !Number.isNaN(candidate) ? `vote: ${candidate}` : STATUS_LABELS[status]
 }
 
 /** Returns the epoch that a server has adopted, and its promise if that is newer. */
@@ -46,11 +46,11 @@ export const showEpochs = ({ adopted, promised }: ServerView): readonly string[]
 ]
 
 const drawServer = ({ serverAt, serverRadius: r }: Layout, server: ServerView, isShared: boolean): Shape =>
-  group(`server ${server.id}`, `node ${server.isFrozen ? 'frozen' : server.standing}`, serverAt(server.id), [
+  group(`server ${server.id}`, `node ${server.isFrozen ? 'frozen' : server.status}`, serverAt(server.id), [
     circle(isShared ? 'ring shared' : 'ring', r + 4),
     circle('body', r),
     text('name', 0, server.name),
-    text('standing', 14, showStanding(server)),
+    text('server-status', 14, showStatus(server)),
     ...showEpochs(server).map((label, row) =>
       pill(`epoch ${row}`, row === 0 ? 'adopted' : 'promise', { x: 0, y: r + 16 * row }, label),
     ),
@@ -185,7 +185,7 @@ const drawLog = (moment: Moment, server: ServerView, row: number): readonly Shap
     const entry = entryOf(moment, server, zxid)
     if (entry === undefined) return []
     const at = { x: LOG_X + CELL_WIDTH * (column + 0.5), y: rowY(row) }
-    return group(`entry ${server.id} ${zxid}`, `entry ${entry.look}${server.standing === 'down' ? ' down' : ''}`, at, [
+    return group(`entry ${server.id} ${zxid}`, `entry ${entry.look}${server.status === 'down' ? ' down' : ''}`, at, [
       box(CELL_WIDTH - 4, 19, 4),
       text('label', 3.6, entry.label),
       ...(entry.look === 'struck' ? [STRIKE] : []),

@@ -42,8 +42,8 @@ export const entryOf = (
 }
 
 /** Returns how far an entry has progressed on its server. A crashed server no longer knows what is committed. */
-export const progressOf = (cell: Cell, { standing }: ServerView): keyof typeof PROGRESS => {
-  if (standing !== 'down' && isKnownCommitted(cell)) return 'known'
+export const progressOf = (cell: Cell, { status }: ServerView): keyof typeof PROGRESS => {
+  if (status !== 'down' && isKnownCommitted(cell)) return 'known'
   if (cell.stage === 'received' || cell.stage === 'written') return 'unsynced'
   return cell.isCommitted ? 'committed' : 'stored'
 }

@@ -79,7 +79,7 @@ const notableReadsIn = ({ lastReads }: View, { clientChanges }: Frame): readonly
   )
 
 const changesOfProcess = (server: ServerView, after: ServerView, { handled }: Frame): readonly ProcessChanged[] => {
-  if (after.standing === 'down') return server.standing === 'down' ? [] : [{ kind: 'Crashed', server }]
+  if (after.status === 'down') return server.status === 'down' ? [] : [{ kind: 'Crashed', server }]
   if (handled.some((step) => step.server === server.id && step.event.kind === 'Started'))
     return [{ kind: 'Restarted', server }]
   return server.isFrozen === after.isFrozen ? [] : [{ kind: after.isFrozen ? 'Frozen' : 'Resumed', server }]
@@ -103,21 +103,21 @@ const isClientServed = ({ handled, clientChanges }: Frame): boolean =>
     (change) => change.kind === 'read' || (change.kind === 'write' && change.write.outcome === 'acknowledged'),
   )
 
-const isServing = ({ standing }: ServerView): boolean =>
-  standing === 'leader' || standing === 'stale-leader' || standing === 'follower' || standing === 'observer'
+const isServing = ({ status }: ServerView): boolean =>
+  status === 'leader' || status === 'stale-leader' || status === 'follower' || status === 'observer'
 
-/** Returns the events that a change of one server's standing or epoch represents. */
+/** Returns the events that a change of one server's status or epoch represents. */
 const changesOfServer = (before: ServerView, after: ServerView, view: View): readonly ProtocolEvent[] => {
-  const { id, standing, adopted: epoch } = after
-  const followsCandidate = view.servers.some(({ name, standing }) => name === after.leader && standing === 'candidate')
+  const { id, status, adopted: epoch } = after
+  const followsCandidate = view.servers.some(({ name, status }) => name === after.leader && status === 'candidate')
   if (after.role === 'following' && followsCandidate && epoch > before.adopted)
     return [{ kind: 'Synchronized', follower: id, epoch }]
-  if (standing === before.standing) return []
-  if (standing === 'looking' && isServing(before)) return [{ kind: 'ElectionStarted', server: after }]
-  if (standing === 'candidate') return [{ kind: 'Elected', candidate: id }]
+  if (status === before.status) return []
+  if (status === 'looking' && isServing(before)) return [{ kind: 'ElectionStarted', server: after }]
+  if (status === 'candidate') return [{ kind: 'Elected', candidate: id }]
   if (!isServing(after)) return []
-  if (before.standing === 'candidate') return [{ kind: 'Established', leader: id, epoch }]
-  return standing === 'stale-leader' && !after.isFrozen ? [{ kind: 'QuorumLost', leader: id }] : []
+  if (before.status === 'candidate') return [{ kind: 'Established', leader: id, epoch }]
+  return status === 'stale-leader' && !after.isFrozen ? [{ kind: 'QuorumLost', leader: id }] : []
 }
 
 /** Returns a `Promised` event if this step ends discovery at a candidate. */

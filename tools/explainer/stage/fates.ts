@@ -61,8 +61,8 @@ const fateAfter = (fate: Fate, { proposal }: ClientWrite, frame: Frame, view: Vi
 /** Adds what `view` shows of a proposal to what is `known`. */
 const uncommittedIn = (view: View, proposal: Proposal, known: Uncommitted | undefined): Uncommitted => {
   const { servers, logs, position } = view
-  const standing = servers.find(({ id }) => id === proposal.leader)?.standing
-  const obstacle = standing === 'down' ? 'crash' : standing === 'stale-leader' ? 'no-quorum' : undefined
+  const status = servers.find(({ id }) => id === proposal.leader)?.status
+  const obstacle = status === 'down' ? 'crash' : status === 'stale-leader' ? 'no-quorum' : undefined
   const hasStored = (id: ServerId): boolean =>
     known?.storedBy.includes(id) === true || isOnDisk(logs.rows.get(id)?.get(Zxids.show(proposal.zxid)))
   return {

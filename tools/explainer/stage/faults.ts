@@ -15,7 +15,7 @@ export const isIsolated = (server: ServerId, { servers, cuts }: View): boolean =
   servers.every(({ id }) => id === server || cuts.some(({ from, to }) => from === server && to === id))
 
 /** Returns whether the server is neither down nor frozen. */
-export const isRunning = ({ standing, isFrozen }: ServerView): boolean => standing !== 'down' && !isFrozen
+export const isRunning = ({ status, isFrozen }: ServerView): boolean => status !== 'down' && !isFrozen
 
 /** Returns whether some running server has working links to a majority of running servers, including itself. */
 export const canFormMajority = ({ servers, cuts }: View): boolean => {
@@ -28,9 +28,9 @@ export const canFormMajority = ({ servers, cuts }: View): boolean => {
 }
 
 /** Returns the actions that apply to a server in its current state. */
-export const actionsFor = ({ id: server, standing, isFrozen }: ServerView, view: View): readonly ServerAction[] => {
+export const actionsFor = ({ id: server, status, isFrozen }: ServerView, view: View): readonly ServerAction[] => {
   const heal = view.cuts.some(({ from, to }) => from === server || to === server) ? [actionOf({ kind: 'heal' })] : []
-  if (standing === 'down') return [actionOf({ kind: 'restart', server }), ...heal]
+  if (status === 'down') return [actionOf({ kind: 'restart', server }), ...heal]
   return [
     actionOf({ kind: 'crash', server, loss: 'all' }),
     actionOf(isFrozen ? { kind: 'repair', server } : { kind: 'pause', server, ms: FREEZE_MS }),

@@ -78,7 +78,7 @@ export const overlapOf = (
   commit,
   shared: commit.storedBy.filter((holder) => promisers.some(({ id }) => id === holder)),
   wasCommitKnown: servers.some(
-    ({ id, standing }) => standing !== 'down' && isKnownCommitted(logs.rows.get(id)?.get(commit.zxid)),
+    ({ id, status }) => status !== 'down' && isKnownCommitted(logs.rows.get(id)?.get(commit.zxid)),
   ),
 })
 

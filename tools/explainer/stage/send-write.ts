@@ -63,7 +63,7 @@ const moveClient = (run: InteractiveRun, server: ServerId): void => {
 const hasWorkingLeader = (id: ServerId, view: View | undefined): boolean => {
   const running = view?.servers.filter(isRunning) ?? []
   const server = running.find((each) => each.id === id && each.phase === 'Broadcasting')
-  const leader = running.find((each) => String(each.id) === server?.leader && each.standing === 'leader')?.id
+  const leader = running.find((each) => String(each.id) === server?.leader && each.status === 'leader')?.id
   const isCut = view?.cuts.some(({ from, to }) => (from === id && to === leader) || (from === leader && to === id))
   return leader !== undefined && isCut === false
 }
@@ -77,7 +77,7 @@ const REASONS = {
 
 const obstacleOf = (id: ServerId, view: View | undefined): keyof typeof REASONS => {
   const server = view?.servers.find((each) => each.id === id)
-  if (server?.standing === 'down') return 'down'
+  if (server?.status === 'down') return 'down'
   if (server?.isFrozen === true) return 'frozen'
-  return server?.standing === 'stale-leader' || hasWorkingLeader(id, view) ? 'unreachable' : 'leaderless'
+  return server?.status === 'stale-leader' || hasWorkingLeader(id, view) ? 'unreachable' : 'leaderless'
 }

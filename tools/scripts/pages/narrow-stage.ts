@@ -55,7 +55,7 @@ export const drawNarrowStage = (moment: Moment, { headline, overlap }: Caption):
 
 /** Returns the messages in flight. It omits those that cannot arrive, because they would only cover other labels. */
 export const drawNarrowMessages = (view: View, next: View | undefined, progress: number): readonly Shape[] => {
-  const isDown = (id: number): boolean => view.servers.some((server) => server.id === id && server.standing === 'down')
+  const isDown = (id: number): boolean => view.servers.some((server) => server.id === id && server.status === 'down')
   const messages = view.messages.filter((message) => !isBlocked(view, message) && !isDown(message.to))
   return drawMessages({ ...view, messages }, next, progress, narrowLayoutOf(view)).map(keepClear)
 }

@@ -1,4 +1,4 @@
-/** Tests what a view shows of writes, clients, messages, timeouts and the standing of servers. */
+/** Tests what a view shows of writes, clients, messages, timeouts and the status of servers. */
 import { describe, expect, it } from 'vitest'
 import type { InteractiveRun } from '../../../../tools/explainer/run/play.js'
 import type { Command } from '../../../../simulation/world/command.js'
@@ -11,8 +11,8 @@ const create: Command = { kind: 'request', client: 0, action: { op: 'create', pa
 const changesOf = <A>(values: readonly A[]): readonly A[] =>
   values.filter((value, index) => value !== values[index - 1])
 
-const standingsOf = (run: InteractiveRun, server: number) =>
-  changesOf(viewsOf(run).map(({ servers }) => servers[server - 1]?.standing))
+const statusesOf = (run: InteractiveRun, server: number) =>
+  changesOf(viewsOf(run).map(({ servers }) => servers[server - 1]?.status))
 
 describe('writes', () => {
   it('are pending, then acknowledged or failed, and exclude reads and sessions', () => {
@@ -94,11 +94,11 @@ describe('timeouts', () => {
   })
 })
 
-describe('the standing of a server', () => {
+describe('the status of a server', () => {
   it('passes through candidate or joining after an election', () => {
     const run = playHealthy({ kind: 'crash', server: 3 }, wait(1000))
-    expect(standingsOf(run, 3)).toEqual(['looking', 'candidate', 'leader', 'down'])
-    expect(standingsOf(run, 2)).toEqual(['looking', 'joining', 'follower', 'looking', 'candidate', 'leader'])
+    expect(statusesOf(run, 3)).toEqual(['looking', 'candidate', 'leader', 'down'])
+    expect(statusesOf(run, 2)).toEqual(['looking', 'joining', 'follower', 'looking', 'candidate', 'leader'])
   })
 
   it.each<readonly [string, readonly Command[]]>([
@@ -112,6 +112,6 @@ describe('the standing of a server', () => {
     ],
     ['replaced during a pause', [{ kind: 'pause', server: 3, ms: 10_000 }, wait(4000)]],
   ])('is stale-leader for a leader that is %s', (_, commands) => {
-    expect(standingsOf(playHealthy(...commands), 3).slice(-2)).toEqual(['leader', 'stale-leader'])
+    expect(statusesOf(playHealthy(...commands), 3).slice(-2)).toEqual(['leader', 'stale-leader'])
   })
 })

@@ -10,7 +10,7 @@ import type { Moment } from '../../../../tools/explainer/stage/narration.js'
 import { captionAt, chaptersOf, momentsOf, openPreset, seek } from '../../../../tools/explainer/stage/player.js'
 import { unwrap } from '../run/runs.js'
 
-const standingOf = ({ view }: Moment, server: number) => view.servers[server - 1]?.standing
+const statusOf = ({ view }: Moment, server: number) => view.servers[server - 1]?.status
 
 /** Returns how each server's log draws an entry, with `-` if it lacks the entry. */
 const looksOf = (moment: Moment, zxid: string): string =>
@@ -18,18 +18,17 @@ const looksOf = (moment: Moment, zxid: string): string =>
 
 /** What the picture must show for as long as the caption of a chapter stays. */
 const CLAIMS: Readonly<Record<string, (moment: Moment) => boolean>> = {
-  proposed: (moment) =>
-    standingOf(moment, 3) === 'leader' && /^- \S+ (?:unsynced|stored)$/.test(looksOf(moment, '1:2')),
-  confirmed: (moment) => standingOf(moment, 3) === 'leader' && looksOf(moment, '1:2') === '- committed known',
+  proposed: (moment) => statusOf(moment, 3) === 'leader' && /^- \S+ (?:unsynced|stored)$/.test(looksOf(moment, '1:2')),
+  confirmed: (moment) => statusOf(moment, 3) === 'leader' && looksOf(moment, '1:2') === '- committed known',
   'cut off': (moment) =>
-    standingOf(moment, 3) === 'stale-leader' &&
+    statusOf(moment, 3) === 'stale-leader' &&
     looksOf(moment, '1:2') === '- committed known' &&
     moment.view.writes[0]?.outcome === 'acknowledged',
   crash: (moment) => looksOf(moment, '1:3') === '- - stored',
-  elected: (moment) => standingOf(moment, 2) === 'candidate',
+  elected: (moment) => statusOf(moment, 2) === 'candidate',
   promised: ({ view }) => view.servers.map(({ promised }) => promised).join(' ') === '2 2 1',
   synchronized: ({ view }) => view.servers[0]?.adopted === 2,
-  committed: (moment) => standingOf(moment, 2) === 'leader' && looksOf(moment, '1:2').endsWith('known committed'),
+  committed: (moment) => statusOf(moment, 2) === 'leader' && looksOf(moment, '1:2').endsWith('known committed'),
   truncated: (moment) => ['- - struck', '- - -'].includes(looksOf(moment, '1:3')),
   outcome: (moment) => looksOf(moment, '1:2') === 'known known known' && looksOf(moment, '1:3') === '- - -',
 }
