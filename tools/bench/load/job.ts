@@ -3,8 +3,7 @@ import * as t from 'io-ts'
 import type { Address } from '../../../src/addresses/host-port.js'
 import { oneOf, optional, record, taggedUnion } from '../../../src/text/json.js'
 
-const OPERATIONS = ['create', 'set', 'read', 'sync', 'multi-read', 'large-write', 'large-multi'] as const
-export type LoadOperation = (typeof OPERATIONS)[number]
+export type LoadOperation = 'create' | 'set' | 'read' | 'sync' | 'multi-read' | 'large-write' | 'large-multi'
 
 /** The steps of watches.ts. The `operations` of their turns are the number of watched nodes. */
 type WatchStep = 'watch' | 'restore' | 'fire'
@@ -69,7 +68,18 @@ export const loadJob = record<Job>('a load job', {
 })
 
 export const loadTurn = record<Turn>('a turn', {
-  operation: oneOf(...OPERATIONS, 'watch', 'restore', 'fire'),
+  operation: oneOf(
+    'create',
+    'set',
+    'read',
+    'sync',
+    'multi-read',
+    'large-write',
+    'large-multi',
+    'watch',
+    'restore',
+    'fire',
+  ),
   operations: t.number,
   seconds: t.number,
 })
