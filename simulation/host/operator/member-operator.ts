@@ -84,7 +84,11 @@ export class MemberOperator {
     return isCovered || !ensemble.log.excuse('damagedMajority')
   }
 
-  /** Performs the tasks with all their remedies. `ensemble.requested` is not empty until then. */
+  /**
+   * Applies the command's faults and edits, and then runs it, perhaps beside a colleague's. After a refusal, each
+   * operator follows its advice. Meanwhile, `ensemble.requested` lists the memberships that may take effect, so that
+   * the checks accept each.
+   */
   async run(command: MemberCommand): Promise<void> {
     const { ensemble, hosts } = this
     const { colleague, edits, hidden, keepsOld, lost = [] } = command
@@ -103,6 +107,7 @@ export class MemberOperator {
     if (edits !== undefined && !first.hasSucceeded) await new Task(setting, { action: 'renew' }).perform(change)
     this.isRefreshed ||= first.hasSucceeded || colleague?.hasCopy === true
     hosts.retire(keepsOld === true)
+    // This clears `ensemble.requested`.
     ensemble.adopt(ensemble.membership)
     this.announce()
   }

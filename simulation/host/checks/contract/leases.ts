@@ -61,7 +61,11 @@ export class LeaseCheck implements HostHooks {
     this.grantedMs = grant.durationMs
   }
 
-  /** Records a round trip. A learner's PING repeats the leader's clock, unless its epoch is 0 (LIVE-3) or -1. */
+  /**
+   * Records the round trip that a learner's packet completes. The counter of its PING repeats the leader's clock,
+   * except in the response to a stand-in (epoch 0, LIVE-3) and in a receipt (epoch −1). An ACK with the counter 0
+   * responds to NEWLEADER.
+   */
   private receiveReport(learner: ServerId, packet: Packet, endMs: number): void {
     if (packet.type === 'PING' && (packet.zxid.epoch > 0 || packet.zxid.epoch < -1))
       this.roundTrips.set(learner, { startMs: packet.zxid.counter, endMs })

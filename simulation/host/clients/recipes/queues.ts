@@ -15,6 +15,7 @@ export class Queues extends Locks {
   private readonly parts = new Map<Application, Part>()
   private round = -1
 
+  /** Lets an application contend while another client interferes, and checks that each call creates at most one node. */
   override async play(application: Application, round: number): Promise<void> {
     const { stage } = this
     const { acl, aim, history, loop } = stage
@@ -22,9 +23,11 @@ export class Queues extends Locks {
     const [path, start] = [lockPathOf(round), history.now]
     const part = { startMs: loop.nowMs, interruptions, started: 0, ended: 0 }
     this.parts.set(application, part)
+    // Faults become rarer with each request of a kind, so a new round resets those counts.
     if (round > this.round) aim.forget()
     this.round = round
-    // A node that is no contender's must not exclude anyone. Without a child, the path may disappear at any time.
+    // Within the client's next 12 or 16 frames, another client may add an unrelated child, which must not block the lock.
+    // It may also delete the lock's path while that is empty, or delete a contender's node.
     if (stage.oneIn(4))
       tap.soon(() => void stage.interfere((rival) => rival.create(`${path}/other-`, '', { acl, sequential: true })), 12)
     if (stage.oneIn(2)) tap.soon(() => void stage.interfere((rival) => rival.delete(path)), 12)
