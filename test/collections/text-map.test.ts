@@ -3,6 +3,7 @@ import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { TextMap, TextSet } from '../../src/collections/text-map.js'
 import { SEED } from '../support/campaign.js'
+import { MAP_INSERTIONS } from '../support/map-insertions.js'
 
 const MAX_HASHED_LENGTH = 16_383
 const PIECES = ['a', 'b'].map((letter) => letter.repeat(MAX_HASHED_LENGTH))
@@ -36,12 +37,13 @@ it('behaves like a Map, including its order', () =>
 
 it('gives V8 no long key, and keeps nothing of a deleted one', () => {
   const set = new TextSet()
-  const spy = vi.spyOn(Map.prototype, 'set')
+  const spies = MAP_INSERTIONS.map((name) => vi.spyOn(Map.prototype, name))
   for (const text of TEXTS) set.add(text)
-  const [calls, tables] = [[...spy.mock.calls], [...spy.mock.contexts]]
-  spy.mockRestore()
+  const keys = spies.flatMap(({ mock }) => mock.calls.map(([key]): unknown => key))
+  const tables = spies.flatMap(({ mock }) => mock.contexts)
+  vi.restoreAllMocks()
   for (const text of TEXTS) set.delete(text)
-  expect(calls.length).toBeGreaterThan(TEXTS.length)
-  expect(calls.filter(([key]) => typeof key === 'string' && key.length > MAX_HASHED_LENGTH)).toHaveLength(0)
+  expect(keys.length).toBeGreaterThan(TEXTS.length)
+  expect(keys.filter((key) => typeof key === 'string' && key.length > MAX_HASHED_LENGTH)).toHaveLength(0)
   expect(tables.filter((table) => table instanceof Map && table.size > 0)).toHaveLength(0)
 })

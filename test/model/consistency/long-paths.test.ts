@@ -3,6 +3,7 @@ import { expect, it, vi } from 'vitest'
 import { checkWithSomeZxids, checkWithZxids, withoutHeaderZxids } from '../../../model/consistency/check.js'
 import { makeRandom } from '../../../simulation/world/random.js'
 import { simulate } from './simulation.js'
+import { MAP_INSERTIONS } from '../../support/map-insertions.js'
 
 const MAX_HASHED_LENGTH = 16_383
 const isLong = (key: unknown): boolean => typeof key === 'string' && key.length > MAX_HASHED_LENGTH
@@ -12,10 +13,11 @@ it('gives V8 no long path as a key', () => {
   const sizes = { sessions: 3, replicas: 2, steps: 400, paths, losses: 3, expiries: 0.5, pipeline: 2 }
   const history = simulate(makeRandom(1), { ...sizes, closes: true, watches: 50 })
   const { commits: _, ...unlogged } = history
-  const [set, add, groupBy] = [vi.spyOn(Map.prototype, 'set'), vi.spyOn(Set.prototype, 'add'), vi.spyOn(Map, 'groupBy')]
+  const spies = [...MAP_INSERTIONS.map((name) => vi.spyOn(Map.prototype, name)), vi.spyOn(Set.prototype, 'add')]
+  const groupBy = vi.spyOn(Map, 'groupBy')
   const verdicts = [checkWithZxids(history), checkWithZxids(unlogged), checkWithSomeZxids(withoutHeaderZxids(history))]
   const keys = [
-    ...[...set.mock.calls, ...add.mock.calls].map(([key]): unknown => key),
+    ...spies.flatMap(({ mock }) => mock.calls.map(([key]): unknown => key)),
     ...groupBy.mock.results.flatMap((result) => (result.type === 'return' ? [...result.value.keys()] : [])),
   ]
   vi.restoreAllMocks()

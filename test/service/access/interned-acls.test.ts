@@ -6,6 +6,7 @@ import { intern } from '../../../src/service/access/interned-acls.js'
 import type { SnapshotItem } from '../../../src/service/snapshot.js'
 import { ZERO_STAT } from '../../../src/service/stat.js'
 import { encodeSnapshot } from '../../../src/wire/snapshot.js'
+import { MAP_INSERTIONS } from '../../support/map-insertions.js'
 
 /** V8 hashes strings above this length by their length alone, so they collide in a `Map`. */
 const MAX_HASHED_LENGTH = 16_383
@@ -64,7 +65,7 @@ it('recognizes an interned ACL without reading its entries', () => {
 /** Returns the lengths of all `Map` keys that `run` uses. */
 const keysIn = (run: () => void): readonly number[] => {
   const lengths: number[] = []
-  for (const name of ['get', 'has', 'set'] as const) {
+  for (const name of ['get', 'has', ...MAP_INSERTIONS] as const) {
     const real = Reflect.get(Map.prototype, name)
     vi.spyOn(Map.prototype, name).mockImplementation(function (this: unknown, ...args: readonly unknown[]) {
       lengths.push(typeof args[0] === 'string' ? args[0].length : 0)

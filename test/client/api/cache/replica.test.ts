@@ -11,6 +11,7 @@ import type { ResponseBody } from '../../../../src/service/response.js'
 import { at } from '../../driver.js'
 import type { ScriptedSession } from '../scripted-session.js'
 import { connected, DATA, STAT, track } from '../scripted-session.js'
+import { MAP_INSERTIONS } from '../../../support/map-insertions.js'
 
 const LEAF = { op: 'getData', data: null, stat: STAT } as const
 
@@ -228,7 +229,7 @@ it('remembers the version of a new ACL, and does not download the data at the ne
 it('never uses a long path as the key of a Map or a Set, which V8 would search linearly', async () => {
   const [script, replica] = await start(0)
   const path = '/r/'.padEnd(20_000, 'n')
-  const spies = [vi.spyOn(Map.prototype, 'set'), vi.spyOn(Set.prototype, 'add')]
+  const spies = [...MAP_INSERTIONS.map((name) => vi.spyOn(Map.prototype, name)), vi.spyOn(Set.prototype, 'add')]
   onTestFinished(() => void vi.restoreAllMocks())
   await new EventFeed(replica, script.session, undefined).run().next()
   await script.fire('NodeCreated', `/app${path}`)
