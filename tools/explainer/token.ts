@@ -1,5 +1,4 @@
 /** Encodes and decodes replay tokens with browser APIs. The format is the same as in tools/cli/fuzz/token.ts. */
-import { concatBytes } from '@noble/hashes/utils.js'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left } from 'fp-ts/lib/Either.js'
 import type { Scenario } from '../../simulation/world/scenario/scenario.js'
@@ -31,8 +30,8 @@ export const unpackInBrowser = async (token: string): Promise<Either<string, Sce
 }
 
 /** Reads the whole stream. Throws a RangeError if it exceeds `maxBytes`. */
-const bytesOf = async (stream: ReadableStream<Uint8Array>, maxBytes: number): Promise<Uint8Array> => {
-  const chunks: Uint8Array[] = []
+const bytesOf = async (stream: ReadableStream<Uint8Array<ArrayBuffer>>, maxBytes: number): Promise<Uint8Array> => {
+  const chunks: Uint8Array<ArrayBuffer>[] = []
   let length = 0
   const reader = stream.getReader()
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
@@ -40,5 +39,5 @@ const bytesOf = async (stream: ReadableStream<Uint8Array>, maxBytes: number): Pr
     length += read.value.length
     if (length > maxBytes) throw new RangeError(`the stream exceeds ${maxBytes} bytes`)
   }
-  return concatBytes(...chunks)
+  return new Blob(chunks).bytes()
 }
