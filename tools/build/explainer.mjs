@@ -30,7 +30,12 @@ const bundleScript = async () => {
       write: false,
       target: 'es2022',
       modulePreload: false,
-      rollupOptions: { input: path.join(page, 'main.tsx'), output: { codeSplitting: false } },
+      rollupOptions: {
+        input: path.join(page, 'main.tsx'),
+        output: { codeSplitting: false },
+        // Loading a module of the simulator has no effect, so the page omits those that it does not use.
+        treeshake: { moduleSideEffects: (id) => !id.startsWith(path.join(root, 'simulation')) },
+      },
     },
   })
   const [script, ...others] = built.output
