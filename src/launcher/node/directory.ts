@@ -1,7 +1,7 @@
 /** Names and writes the files in a server's directory. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
-import { DIRECTORY_MODE, FILE_MODE } from '../../../src/storage/node/file-system.js'
+import { DIRECTORY_MODE, FILE_MODE } from '../../storage/node/file-system.js'
 import { makeDirectorySync } from '../../host/node/make-directory.js'
 import type { ServerLocation, ServerPlan } from '../plan.js'
 

@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { spawn } from 'node:child_process'
 import { closeSync, createWriteStream, openSync, readFileSync } from 'node:fs'
-import { FILE_MODE } from '../../../src/storage/node/file-system.js'
+import { FILE_MODE } from '../../storage/node/file-system.js'
 import { logFile, zooCfgFile } from './directory.js'
 import type { ServerLocation } from '../plan.js'
 

@@ -1,7 +1,7 @@
 /** Waits for launched servers to serve clients. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fourLetter } from '../../../src/client/shell/four-letter.js'
-import { plaintext } from '../../../src/transport/node/network.js'
+import { fourLetter } from '../../client/shell/four-letter.js'
+import { plaintext } from '../../transport/node/network.js'
 import type { LaunchedServer } from './launched-server.js'
 import { showExit } from './launched-server.js'
 

@@ -3,18 +3,19 @@ import * as fs from 'node:fs'
 import * as path from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import type { Configuration, ServerId } from '../../../src/core/configuration.js'
+import type { Configuration, ServerId } from '../../core/configuration.js'
 import { type ConfigurationError, errorLines, showError } from '../../text/configuration-error.js'
-import { dynamicFileIn } from '../../../src/configuration/dynamic-file.js'
-import { isGeneratedZooCfg } from '../../../src/configuration/generated.js'
-import { parseForInspection } from '../../../src/configuration/zoo-cfg.js'
-import { type ResolvedSettings, resolveSettings } from '../../../src/configuration/start-configuration.js'
-import { readTextSync } from '../../../src/host/node/small-file.js'
-import { orThrow } from '../../../src/host/small-file.js'
+import { dynamicFileIn } from '../../configuration/dynamic-file.js'
+import { isGeneratedZooCfg } from '../../configuration/generated.js'
+import { parseForInspection } from '../../configuration/zoo-cfg.js'
+import { type ResolvedSettings, resolveSettings } from '../../configuration/start-configuration.js'
+import { readTextSync } from '../../host/node/small-file.js'
+import { codeOf } from '../../host/runtime/problem.js'
+import { orThrow } from '../../host/small-file.js'
 import type { RecoveryOptions } from '../../storage/recovery/recovery-facts.js'
-import type { ServerDirectories } from '../../../src/storage/inspection/disk.js'
+import type { ServerDirectories } from '../../storage/inspection/disk.js'
 import { VERSION_DIRECTORY } from '../../storage/files/names.js'
-import { decodeMyId } from '../../../src/wire/number-file.js'
+import { decodeMyId } from '../../wire/number-file.js'
 
 export interface Location extends ServerDirectories {
   /** The path as the user wrote it. */
@@ -127,7 +128,16 @@ const myIdOf = (dataDir: string): ServerId | undefined => {
   return isLeft(id) ? undefined : id.right
 }
 
+/** Returns undefined if no file has this name, or none can, because it is too long or contains a NUL. */
+const statOf = (location: string): fs.Stats | undefined => {
+  try {
+    return fs.statSync(location, { throwIfNoEntry: false })
+  } catch (error) {
+    if (['ENAMETOOLONG', 'ERR_INVALID_ARG_VALUE'].includes(codeOf(error))) return undefined
+    throw error
+  }
+}
+
 /** A pipe counts as a file. */
-const isFile = (location: string): boolean => fs.statSync(location, { throwIfNoEntry: false })?.isDirectory() === false
-const isDirectory = (location: string): boolean =>
-  fs.statSync(location, { throwIfNoEntry: false })?.isDirectory() === true
+const isFile = (location: string): boolean => statOf(location)?.isDirectory() === false
+const isDirectory = (location: string): boolean => statOf(location)?.isDirectory() === true
