@@ -79,21 +79,14 @@ export const metricTables = (): Tables => ({
 
 /** Returns the tables of docs/log-events.md. */
 export const logEventTables = (): Tables => ({
-  reasons: renderReasons(),
+  reasons: markdownTable(
+    ['Reason', 'Kind', 'Meaning'],
+    Object.entries(REASONS).map(([code, { kind, means }]) => [`\`${code}\``, kind, means]),
+  ),
   errors: renderLogEvents('Error', 'error'),
   warnings: renderLogEvents('Warning', 'warn'),
   information: showNames(eventsAt('info').map(([id]) => id)),
 })
-
-/** Lists the reasons by kind. The log shows the meaning of each, except for the routine ones, which are only counted. */
-const renderReasons = (): string =>
-  Array.from(
-    Map.groupBy(Object.entries(REASONS), ([, { kind }]) => kind),
-    ([kind, reasons]) => {
-      const shown = reasons.map(([code, { means }]) => `\`${code}\`${kind === 'routine' ? ` (${means})` : ''}`)
-      return `- **${kind}:** ${shown.join(', ')}`
-    },
-  ).join('\n')
 
 /** Lists the `mntr` values by scope. Only those that differ from Apache ZooKeeper's need a description. */
 const renderScalars = (): string => {
