@@ -2,7 +2,6 @@
  * A small HTTP server for operators and monitoring. It serves one request per connection and limits the number, size
  * and duration of requests. Long responses are generated incrementally as the client reads them.
  */
-import { createServer } from 'node:http'
 import type { IncomingHttpHeaders, IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
@@ -18,6 +17,9 @@ import { limits } from '../../../configuration/limits.js'
 import type { Log } from '../../../host/runtime/log.js'
 import type { LoopTurn } from '../../../host/runtime/loop-turn.js'
 import { isAllowedHost } from './guard.js'
+
+// An import would evaluate every export, and `WebSocket` then loads a whole HTTP client into memory.
+const { createServer } = process.getBuiltinModule('node:http')
 
 export interface HttpRequest {
   readonly path: string
