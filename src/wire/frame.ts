@@ -145,8 +145,8 @@ export interface RecordSink {
   readonly readRecord: (reader: Reader) => WireError | undefined
   /** True if the remaining bytes are not records. They then stay in the buffer. */
   readonly isDone?: () => boolean
-  /** Receives the bytes of the complete records. They are valid only during the call. */
-  readonly onConsumed?: (bytes: Uint8Array) => void
+  /** Receives the input, whose complete records reach up to `end`. It is valid only during the call. */
+  readonly onConsumed?: (bytes: Uint8Array, end: number) => void
 }
 
 /**
@@ -184,7 +184,7 @@ export class RecordStream {
       if (error !== undefined) return { ...error, offset: this.consumed + error.offset }
       start = reader.offset
     }
-    sink.onConsumed?.(bytes.subarray(0, start))
+    sink.onConsumed?.(bytes, start)
     this.consumed += start
     this.buffer.keep(bytes, start)
     return undefined

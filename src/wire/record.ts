@@ -2,33 +2,43 @@
 import type { Acl, Id } from '../service/acl.js'
 import type { PersistedStat, Stat } from '../service/stat.js'
 import type { Writer } from './jute.js'
-import { Codec, int, nullableString, string, struct, vector } from './jute.js'
+import { Codec, string, vector } from './jute.js'
 
 /** The encoded size of an Id with two empty strings, in bytes. */
 export const MINIMUM_ID_SIZE = 8
 /** The encoded size of an ACL entry with an empty Id, in bytes. */
 export const MINIMUM_ACL_SIZE = 12
 
+// These records are written field by field. Most writes have an ACL, and most replies and every snapshot node a stat.
+// Such code is several times faster than `struct`, whose property accesses V8 cannot specialize.
+
 /**
  * An identity. A null scheme or id yields an empty scheme, which leads to INVALIDACL as in ZooKeeper. The `auth` scheme
  * may have a null id, because it needs no id and kazoo sends empty strings as null.
  */
-export const identity = struct<{ readonly scheme: string | null; readonly id: string | null }>({
-  scheme: nullableString,
-  id: nullableString,
-}).convert<Id>(
-  ({ scheme, id }) => ({ scheme: id === null && scheme !== 'auth' ? '' : (scheme ?? ''), id: id ?? '' }),
-  (id) => id,
+export const identity = new Codec<Id>(
+  (reader) => {
+    const scheme = reader.nullableString('scheme')
+    const id = reader.nullableString('id')
+    return { scheme: id === null && scheme !== 'auth' ? '' : (scheme ?? ''), id: id ?? '' }
+  },
+  (writer, { scheme, id }) => {
+    writer.string(scheme)
+    writer.string(id)
+  },
 )
 
-export const aclEntry = struct<Acl>({ permissions: int, id: identity })
+export const aclEntry = new Codec<Acl>(
+  (reader) => ({ permissions: reader.int('permissions'), id: identity.read(reader, 'id') }),
+  (writer, { permissions, id }) => {
+    writer.int(permissions)
+    identity.write(writer, id)
+  },
+)
 
 export const nullableAcl = vector(aclEntry, MINIMUM_ACL_SIZE)
 
 export const nullableStrings = vector(string, 4)
-
-// The two stat records are written field by field. Most replies and every snapshot node contain one, and this code is
-// several times faster than `struct`, whose property accesses V8 cannot specialize.
 
 /** Writes the fields that both stat records start with. */
 const writeStatPrefix = (writer: Writer, stat: PersistedStat): void => {

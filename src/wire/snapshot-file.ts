@@ -167,7 +167,7 @@ export class SnapshotFileDecoder<D> {
   private readonly stream = new RecordStream({
     readRecord: (reader) => this.readRecord(reader),
     isDone: () => this.snapshot.isDone(),
-    onConsumed: (bytes) => (this.checksum = adler32(bytes, this.checksum)),
+    onConsumed: (bytes, end) => (this.checksum = adler32(bytes.subarray(0, end), this.checksum)),
   })
   private checksum = 1
   private hasHeader = false

@@ -3,6 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import type { Entry } from '../core/message.js'
 import type { Zxid } from '../core/zxid.js'
 import { makeSlab } from '../collections/slab.js'
+import { MAX_PACKED_BYTES } from '../service/packed.js'
 import type { SimpleRecord, Transaction, TransactionRecord } from '../service/transaction.js'
 import type { WireError } from './error.js'
 import type { ListBudget, Variants } from './jute.js'
@@ -16,16 +17,13 @@ import {
   NO_BYTES,
   orElse,
   Reader,
-  safeLong,
   string,
-  struct,
   tagged,
   trailing,
   union,
   vector,
   writeFrame,
   Writer,
-  zxid,
 } from './jute.js'
 import { nullableAcl, nullableStrings } from './record.js'
 import { outcomeCode } from './client.js'
@@ -42,11 +40,12 @@ const path = string
 const acl = orElse(nullableAcl, [])
 
 /**
- * Znode data, which usually outlives its transaction. The data is copied unless it fills more than half of the
- * underlying buffer. Without the copy, a one-byte znode could keep the whole buffer of a large multi in memory.
+ * Znode data, which usually outlives its transaction. The tree packs or copies small data itself. Other data is copied
+ * unless it fills more than half of the underlying buffer, or a znode could keep the whole of a large multi in memory.
  */
 const data = bufferView.convert(
-  (view) => (view === null || 2 * view.length > view.buffer.byteLength ? view : copyOf(view)),
+  (view) =>
+    view === null || view.length <= MAX_PACKED_BYTES || 2 * view.length > view.buffer.byteLength ? view : copyOf(view),
   (bytes) => bytes,
 )
 
@@ -118,14 +117,29 @@ interface Layout extends Omit<Transaction, 'digest' | 'bytes'> {
   readonly digest: Digest | undefined
 }
 
-const layout = struct<Layout>({
-  sessionId: long,
-  cxid: int,
-  zxid,
-  timeMs: safeLong,
-  record: tagged(record),
-  digest: trailing(struct<Digest>({ version: int, value: long }), DIGEST_SIZE, undefined),
-})
+const taggedRecord = tagged(record)
+
+/** Every server reads or writes this for each transaction, so it is written field by field, as in record.ts. */
+const layout = new Codec<Layout>(
+  (reader) => ({
+    sessionId: reader.long('sessionId'),
+    cxid: reader.int('cxid'),
+    zxid: reader.zxid(),
+    timeMs: reader.longAsNumber('timeMs'),
+    record: taggedRecord.read(reader, 'record'),
+    digest: reader.remaining < DIGEST_SIZE ? undefined : { version: reader.int(), value: reader.long() },
+  }),
+  (writer, { sessionId, cxid, zxid, timeMs, record, digest }) => {
+    writer.long(sessionId)
+    writer.int(cxid)
+    writer.zxid(zxid)
+    writer.longFromNumber(timeMs)
+    taggedRecord.write(writer, record)
+    if (digest === undefined) return
+    writer.int(digest.version)
+    writer.long(digest.value)
+  },
+)
 
 /** All calls share one scratch buffer, which is replaced after a transaction larger than this many bytes. */
 const SCRATCH_LIMIT = 1 << 20
