@@ -51,11 +51,11 @@ const BTree = defaultOf(sortedBtree)
 
 /**
  * Compares lengths first, so that a long path can be compared with its ancestors without reading any characters. Tests
- * for a greater string first, because snapshots and sequential creates append keys.
+ * for a smaller `first` before equality, because that is the stored key, and sequential creates append keys.
  */
 const compare = (first: Key, second: Key): number => {
   if (typeof first === 'string' && typeof second === 'string')
-    return first.length - second.length || (first > second ? 1 : first === second ? 0 : -1)
+    return first.length - second.length || (first < second ? -1 : first === second ? 0 : 1)
   if (typeof first === 'number' && typeof second === 'number') return first - second
   return first < second ? -1 : first === second ? 0 : 1
 }
@@ -95,7 +95,7 @@ export const fromDistinct = <V>(keys: string[], values: V[]): Either<string, Sor
 
 /** Returns the first key that is not greater than its predecessor. */
 const findUnordered = (keys: readonly string[]): string | undefined =>
-  keys.find((key, index) => index > 0 && compare(key, keys[index - 1] ?? key) <= 0)
+  keys.find((key, index) => index > 0 && compare(keys[index - 1] ?? key, key) >= 0)
 
 const EMPTY = fromEntries<never, never>([])
 
