@@ -139,10 +139,12 @@ test.each([
 ])('measures a transaction %s', (_, digits, extent) => expect(measureTransaction(fromHex(digits))).toEqual(extent))
 
 test.each([
-  [46, false],
-  [47, true],
-])('shares %i bytes of data with the other 46 of a transaction only if they outweigh them', (length, isShared) => {
-  const sent = withRecord({ type: 'setData', path: '/a', data: new Uint8Array(length), version: 1 })
+  [512, true],
+  [513, false],
+  [600, false],
+  [601, true],
+])('shares %i bytes of data with 600 other bytes only if they are small or outweigh them', (length, isShared) => {
+  const sent = withRecord({ type: 'setData', path: '/'.padEnd(556, 'a'), data: new Uint8Array(length), version: 1 })
   const { bytes, record } = value(decodeTransaction(encodeTransaction(zxid(1, 1), sent).slice())).transaction
   expect(record.type === 'setData' && record.data?.buffer === bytes.buffer).toBe(isShared)
 })
