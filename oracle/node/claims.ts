@@ -24,6 +24,10 @@ interface Read {
   readonly server: ServerId
   /** The number of values that clients knew of when the read began. */
   readonly known: number
+  /** The last position of those values, as far as they were delivered then. */
+  readonly required: number
+  /** The others, whose positions were still open. */
+  readonly undelivered: readonly string[]
 }
 
 export class Claims {
@@ -32,6 +36,9 @@ export class Claims {
   private readonly outcomes = new Map<string, { readonly server: ServerId; readonly type: ProposalResponse['type'] }>()
   /** What clients have learned, oldest first. A read adds only its last value, which implies the earlier ones. */
   private readonly known: Known[] = []
+  /** The known values that `required` does not cover yet. */
+  private readonly undelivered = new Set<string>()
+  private required = 0
   private readonly reads = new Map<number, Read>()
   private readonly leaders = new Map<number, ServerId>()
   private readCount = 0
@@ -40,13 +47,20 @@ export class Claims {
 
   /** Returns the id of a new read. */
   beginRead(server: ServerId): number {
-    this.reads.set(++this.readCount, { server, known: this.known.length })
+    const required = this.requiredCount()
+    this.reads.set(++this.readCount, { server, known: this.known.length, required, undelivered: [...this.undelivered] })
     return this.readCount
   }
 
   /** Returns the number of values that a new read must include, as far as their positions are known. */
   requiredCount(): number {
-    return Math.max(0, ...this.known.map(({ value }) => this.values.positionOf(value) ?? 0))
+    for (const value of this.undelivered) {
+      const position = this.values.positionOf(value)
+      if (position === undefined) continue
+      this.undelivered.delete(value)
+      this.required = Math.max(this.required, position)
+    }
+    return this.required
   }
 
   /** Checks the reports in one response. `Values` must have seen its deliveries, so that their order does not matter. */
@@ -85,10 +99,15 @@ export class Claims {
       return invalid(`${what}, which server ${earlier.server} has ${earlier.type}d. Report only one outcome per value`)
     this.outcomes.set(value, { server, type })
     this.checked.add(type === 'refuse' ? 'CLIENT-REFUSAL' : 'CLIENT-ACK')
-    if (type === 'acknowledge') this.known.push({ server, value, source: 'acknowledgement' })
+    if (type === 'acknowledge') this.learn({ server, value, source: 'acknowledgement' })
     else if (this.values.positionOf(value) !== undefined)
       return { clause: 'CLIENT-REFUSAL', what: `${what}, which a server has already delivered.` }
     return undefined
+  }
+
+  private learn(known: Known): void {
+    this.known.push(known)
+    this.undelivered.add(known.value)
   }
 
   private endRead(server: ServerId, id: number, count: number): Finding | undefined {
@@ -104,16 +123,16 @@ export class Claims {
       return { clause: 'CLIENT-READ', what: `${what}, but no server has delivered more than ${delivery}.` }
     // A read that nothing precedes cannot be stale.
     if (read.known > 0) this.checked.add('CLIENT-READ')
-    const missed = this.known
-      .slice(0, read.known)
-      .find(({ value }) => (this.values.positionOf(value) ?? Infinity) > count)
+    const isMissed = (value: string): boolean => (this.values.positionOf(value) ?? Infinity) > count
+    const isStale = read.required > count || read.undelivered.some(isMissed)
+    const missed = isStale ? this.known.slice(0, read.known).find(({ value }) => isMissed(value)) : undefined
     if (missed !== undefined) {
       const verb = missed.source === 'read' ? 'returned' : 'acknowledged'
       const why = `which server ${missed.server} had ${verb} before that read began`
       return { clause: 'CLIENT-READ', what: `${what}, and so misses ${missed.value}, ${why}.` }
     }
     const value = this.values.at(count)
-    if (value !== undefined && count > this.requiredCount()) this.known.push({ server, value, source: 'read' })
+    if (value !== undefined && count > this.requiredCount()) this.learn({ server, value, source: 'read' })
     return undefined
   }
 

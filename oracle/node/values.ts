@@ -25,6 +25,8 @@ export class Values {
   private readonly names = new Map([[Zxids.show(Zxids.ZERO), 'the start of the history']])
   /** The values that each server has delivered since its start. */
   private readonly states = new Map<ServerId, string[]>()
+  /** The highest number of a value in each of those states. */
+  private readonly newest = new Map<ServerId, number>()
   /** The first delivery at each position, and the first broadcast of each epoch. */
   private readonly agreed: Witness[] = []
   private readonly primaries = new Map<number, Witness>()
@@ -84,12 +86,13 @@ export class Values {
   /** Returns a predicate: does the server's state have a value that is submitted after this call? */
   watchProgress(): (server: ServerId) => boolean {
     const before = this.submitted.size
-    return (server) => this.states.get(server)?.some((value) => this.numberOf(value) > before) === true
+    return (server) => (this.newest.get(server) ?? 0) > before
   }
 
   /** Empties the state of a server. */
   clear(server: ServerId): void {
     this.states.set(server, [])
+    this.newest.delete(server)
     this.add('Installed', server, Zxids.ZERO)
   }
 
@@ -134,6 +137,7 @@ export class Values {
   private deliver(server: ServerId, value: string): Finding | undefined {
     const state = this.states.get(server) ?? []
     const position = state.push(value)
+    this.newest.set(server, Math.max(this.newest.get(server) ?? 0, this.numberOf(value)))
     const first = this.agreed[position - 1] ?? { server, value }
     this.agreed[position - 1] = first
     if (!this.positions.has(value)) this.positions.set(value, position)
@@ -151,7 +155,7 @@ export class Values {
   private checkAlone({ server, value }: Witness, position: number): Finding | undefined {
     const what = `Server ${server} delivers ${quote(value)}`
     if (!this.submitted.has(value)) return { clause: 'INTEGRITY', what: `${what}, but no client has submitted it.` }
-    const index = this.agreed.findIndex((each) => each.value === value)
+    const index = (this.positions.get(value) ?? position) - 1
     const other = this.agreed[index]
     if (other === undefined || index === position - 1) return undefined
     if (index < position)

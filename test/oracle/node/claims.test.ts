@@ -61,6 +61,15 @@ const CASES: readonly (readonly [title: string, clause: string | undefined, ...s
     [1, acknowledge('v1')],
     [2, result(1, 0)],
   ],
+  [
+    'a read that misses an acknowledged value which is delivered during that read',
+    'CLIENT-READ',
+    [1, acknowledge('v2')],
+    READ,
+    [1, deliver('v1'), deliver('v2')],
+    READ,
+    [2, result(1, 1)],
+  ],
   ['a read that misses a value which no client knows of', undefined, DELIVERED, READ, [2, result(1, 0)]],
   [
     'a read that misses a value of an earlier read',
