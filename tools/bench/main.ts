@@ -11,7 +11,7 @@ import { buildCuratorHolder } from './cache/curator.js'
 import { problemsOf, renderGrowth } from './growth/render.js'
 import { runGrowth } from './growth/measure-rows.js'
 import { parseCommand } from './parse-command.js'
-import type { BenchOptions, BenchSize, Contender, Phase } from './options.js'
+import type { BenchSize, Contender, Control, Phase } from './options.js'
 import { PHASES } from './options.js'
 import { integerBetween, refuseRepeatedOptions, stopOnSignal } from '../cli/command.js'
 import { durationOption } from '../cli/duration.js'
@@ -21,6 +21,8 @@ import { makeSteps } from '../cli/progress-line.js'
 import { describeMachine } from './machine.js'
 import { render } from './render.js'
 import { runBench } from './rounds.js'
+import type { Ending } from './tasks.js'
+import { printText } from '../cli/output.js'
 import { problemOf } from '../../src/host/runtime/problem.js'
 import { checkout } from '../../src/host/node/project.js'
 
@@ -140,15 +142,15 @@ const settingsOf = (flags: Flags) => ({
   },
 })
 
-type Control = Pick<BenchOptions, 'progress' | 'stop'>
+const EXIT_CODES: Readonly<Record<Ending, number>> = { Finished: EXIT.held, Interrupted: EXIT.unknown }
 
 /** Runs the phases, prints the report and returns the exit code. */
 const benchPhases = async (flags: Flags, control: Control): Promise<number> => {
   const phases = new Set(flags.only ?? PHASES)
   const report = await runBench({ ...settingsOf(flags), phases, ...control })
   const { json, text } = render(report, describeMachine(), { ...flags, seconds: flags.budget / 1000, phases })
-  process.stdout.write(flags.json ? json : text)
-  return EXIT.held
+  await printText(flags.json ? json : text)
+  return EXIT_CODES[report.ending]
 }
 
 /** Prints the table of growth. The exit code is 1 if a row fails or grows too much. */
@@ -156,10 +158,10 @@ const benchGrowth = async ({ data, growth, json, markdown }: Flags, control: Con
   const filters = typeof growth === 'object' ? growth : ['']
   const report = await runGrowth({ filters, dataDir: path.resolve(data), ...control })
   const rendered = renderGrowth(report, describeMachine())
-  process.stdout.write(json ? rendered.json : rendered[markdown ? 'markdown' : 'text'])
+  await printText(json ? rendered.json : rendered[markdown ? 'markdown' : 'text'])
   const problems = problemsOf(report)
   for (const problem of problems) process.stderr.write(`error: ${problem}\n`)
-  return problems.length === 0 ? EXIT.held : EXIT.violated
+  return problems.length === 0 ? EXIT_CODES[report.ending] : EXIT.violated
 }
 
 /** Runs the benchmark, and returns the exit code. */
@@ -169,11 +171,8 @@ const bench = async (flags: Flags): Promise<number> => {
   try {
     return await (flags.growth === undefined ? benchPhases : benchGrowth)(flags, { progress, stop: stop.signal })
   } catch (error) {
-    const isInterrupted = stop.signal.aborted
-    process.stderr.write(
-      isInterrupted ? 'Interrupted. All benchmark processes have stopped.\n' : `error: ${problemOf(error)}\n`,
-    )
-    return isInterrupted ? EXIT.unknown : EXIT.violated
+    process.stderr.write(`error: ${problemOf(error)}\n`)
+    return EXIT.violated
   }
 }
 

@@ -1,11 +1,12 @@
 /**
- * Runs one benchmark round.
+ * The tasks of one benchmark round.
  *
  * A *contender* is a server implementation. A *phase* is one kind of measurement, such as `writes` or `failover`.
  */
 import { measureCache } from './cache/measure-cache.js'
 import type { Ensemble } from './ensemble.js'
 import { awaitFirstWrite, awaitLeader, pidsOf, withEnsemble } from './ensemble.js'
+import { expectedSecondsOf } from './expected-time.js'
 import { measureFailover } from './failover.js'
 import { measureIdle } from './idle.js'
 import type { MetricName, Samples } from './metric.js'
@@ -13,6 +14,7 @@ import type { BenchOptions, Contender, Phase } from './options.js'
 import { measureRecovery, recoverySettings } from './recovery.js'
 import { percentile } from './statistics.js'
 import { measureSteady } from './steady.js'
+import type { Task } from './tasks.js'
 import { type LoadResult, measureUnderLoad } from './under-load.js'
 import { largestMiB } from './usage.js'
 import { measureWatchFailover } from './watch-failover.js'
@@ -42,31 +44,48 @@ const LARGE = [
   { phase: 'large-multi', kind: 'latency', operation: 'large-multi', metric: 'cpuUsPerLargeMulti' },
 ] as const
 
-/** Runs the selected phases and records their samples. Rejects if a phase fails or the run is aborted. */
-export const measureRound = async (contenders: readonly Contender[], round: Round): Promise<void> => {
-  const { phases, record, starts } = round
-  for (let count = 0; phases.has('start') && count < starts; count += 1)
-    for (const contender of contenders) record(contender, { startMs: [await measureColdStart(contender, round)] })
-  if (SERVING.some((phase) => phases.has(phase)))
-    await withServing(contenders, round, (ensembles) => measureServing(ensembles, round))
-  if (phases.has('catch-up') || phases.has('restart')) await measureAlone(contenders, round, measureRecovery)
-  if (phases.has('steady')) await measureAlone(contenders, round, measureSteady)
-  if (LARGE.some(({ phase }) => phases.has(phase)))
-    await withServing(contenders, round, (ensembles) => measureLarge(ensembles, round), recoverySettings(round))
-  if (phases.has('idle')) await measureAlone(contenders, round, measureIdle)
-  if (phases.has('watch-failover')) await measureAlone(contenders, round, measureWatchFailover)
-  if (phases.has('cache')) await measureAlone(contenders, round, measureCache)
-}
+/** Measures some phases on all contenders, and records each sample as soon as it is complete. */
+type Measure = (contenders: readonly Contender[], round: Round) => Promise<void>
 
 /** Measures one contender after another, each in a new ensemble that has the machine to itself. */
-const measureAlone = async (
-  contenders: readonly Contender[],
-  round: Round,
-  measure: (ensemble: Ensemble, options: BenchOptions) => Promise<Samples>,
-): Promise<void> => {
-  const use = (ensemble: Ensemble): Promise<Samples> => measure(ensemble, round)
-  for (const contender of contenders)
-    round.record(contender, await withEnsemble(contender, round, round.directory, use, recoverySettings(round)))
+const alone =
+  (measure: (ensemble: Ensemble, options: BenchOptions) => Promise<Samples>): Measure =>
+  async (contenders, round) => {
+    const use = (ensemble: Ensemble): Promise<Samples> => measure(ensemble, round)
+    for (const contender of contenders)
+      round.record(contender, await withEnsemble(contender, round, round.directory, use, recoverySettings(round)))
+  }
+
+const measureStarts: Measure = async (contenders, round) => {
+  for (let count = 0; count < round.starts; count += 1)
+    for (const contender of contenders) round.record(contender, { startMs: [await measureColdStart(contender, round)] })
+}
+
+/** The phases that share their ensembles, in measurement order. */
+const GROUPS: readonly (readonly [readonly Phase[], Measure])[] = [
+  [['start'], measureStarts],
+  [SERVING, (contenders, round) => withServing(contenders, round, (ensembles) => measureServing(ensembles, round))],
+  [['catch-up', 'restart'], alone(measureRecovery)],
+  [['steady'], alone(measureSteady)],
+  [
+    LARGE.map(({ phase }) => phase),
+    (contenders, round) =>
+      withServing(contenders, round, (ensembles) => measureLarge(ensembles, round), recoverySettings(round)),
+  ],
+  [['idle'], alone(measureIdle)],
+  [['watch-failover'], alone(measureWatchFailover)],
+  [['cache'], alone(measureCache)],
+]
+
+/** Returns one task per group that has a selected phase. A task rejects if a phase fails or the run is aborted. */
+export const tasksOfRound = (contenders: readonly Contender[], round: Round): readonly Task[] => {
+  const seconds = expectedSecondsOf(round)
+  return GROUPS.flatMap(([phases, measure]): readonly Task[] => {
+    const selected = phases.filter((phase) => round.phases.has(phase))
+    const expectedSeconds = contenders.length * selected.reduce((sum, phase) => sum + seconds[phase], 0)
+    const run: Task['run'] = (progress) => measure(contenders, { ...round, progress })
+    return selected.length === 0 ? [] : [{ expectedSeconds, run }]
+  })
 }
 
 /** Returns the milliseconds from the start of an ensemble to its first acknowledged write. */

@@ -88,9 +88,15 @@ const MAX_CACHED_LEAVES = 60_000
 export const cachedLeavesOf = ({ nodes }: Pick<BenchSize, 'nodes'>): number => Math.min(nodes, MAX_CACHED_LEAVES)
 
 /** Receives progress reports: the start of a step, an update within the step, a permanent message, and the end. */
-type Progress = Readonly<Record<'step' | 'tick' | 'note', (text: string) => void> & { end: () => void }>
+export type Progress = Readonly<Record<'step' | 'tick' | 'note', (text: string) => void> & { end: () => void }>
 
-export interface BenchOptions extends BenchSize {
+/** The connection between a running benchmark and its user. */
+export interface Control {
+  readonly progress: Progress
+  readonly stop: AbortSignal
+}
+
+export interface BenchOptions extends BenchSize, Control {
   readonly phases: ReadonlySet<Phase>
   readonly ours: Contender
   readonly theirs: Contender | undefined
@@ -104,6 +110,4 @@ export interface BenchOptions extends BenchSize {
   readonly load: readonly string[]
   /** The commands that start the programs of the `cache` phase. The server's address and the root are appended. */
   readonly holders: { readonly ours: readonly string[]; readonly curator: readonly string[] | undefined }
-  readonly progress: Progress
-  readonly stop: AbortSignal
 }

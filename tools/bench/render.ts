@@ -7,6 +7,7 @@ import type { BenchSize, Phase } from './options.js'
 import { cachedLeavesOf, idleSessionsOf, steadySecondsOf, watchersOf, watchesPerClientOf } from './options.js'
 import type { BenchReport } from './rounds.js'
 import { renderMarkdown, renderText } from './table.js'
+import { endingWarnings } from './tasks.js'
 import { pluralize, showCount } from '../../src/text/quantities.js'
 
 /** The command-line options that are printed with the results. */
@@ -30,6 +31,7 @@ export const render = (report: BenchReport, machine: Machine, setting: BenchSett
     ...delayWarnings('zab', report.ours),
     ...(report.theirs ? delayWarnings(report.theirs.name, report.theirs.samples) : []),
     ...diskWarnings(report),
+    ...endingWarnings(report.ending),
   ]
   const text = setting.markdown
     ? renderMarkdown(report, notes)
@@ -92,6 +94,7 @@ const toJson = (report: BenchReport, machine: Machine, setting: BenchSetting) =>
   const { floor, ours, theirs } = report
   return {
     machine,
+    ending: report.ending,
     setting: { servers, observers, sessions, outstanding, size, write, operations, seconds, nodes, rate },
     isInMemory: report.isInMemory,
     ours: { medians: summarize(ours), samples: ours, written: report.written },

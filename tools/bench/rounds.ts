@@ -5,14 +5,17 @@
  */
 import { mkdtempSync, rmSync, statfsSync } from 'node:fs'
 import path from 'node:path'
-import { measureRound, type Round, type WriteCounts } from './measure.js'
+import { type Round, tasksOfRound, type WriteCounts } from './measure.js'
 import type { Samples } from './metric.js'
 import { joinSamples } from './metric.js'
 import type { BenchOptions, Contender } from './options.js'
 import { FAULT_PHASES } from './options.js'
 import type { Comparison } from './table.js'
+import type { Ending, Task } from './tasks.js'
+import { runTasks } from './tasks.js'
 
 export interface BenchReport extends Comparison {
+  readonly ending: Ending
   /** This implementation's write counts, one entry per round that measured writes. */
   readonly written: readonly WriteCounts[]
   /** Whether the data was on an in-memory file system, where fsync has no effect. */
@@ -26,8 +29,8 @@ const MIN_FAULT_TOLERANT_SERVERS = 3
 const TMPFS = 0x0102_1994
 
 /**
- * Runs all rounds and returns the report. If a process fails or the run is aborted, stops all child processes and
- * rejects.
+ * Runs all rounds and returns the report. After an interruption, it has the samples that were complete. Rejects if a
+ * process fails. In each case, all child processes have stopped.
  */
 export const runBench = async (options: BenchOptions): Promise<BenchReport> => {
   const { dataDir, floor, ours, progress, rounds, theirs } = options
@@ -46,16 +49,15 @@ export const runBench = async (options: BenchOptions): Promise<BenchReport> => {
     recordWrites: (contender, counts) => contender === ours && written.push(counts),
   }
   const contenders = theirs === undefined ? [ours] : [ours, theirs]
-  try {
-    for (let count = 1; count <= rounds; count += 1) {
-      if (rounds > 1) progress.note(`round ${count} of ${rounds}`)
-      await measureRound(count % 2 === 1 ? contenders : contenders.toReversed(), round)
-    }
-  } finally {
-    progress.end()
-    rmSync(directory, { recursive: true, force: true })
-  }
+  const tasks = Array.from({ length: rounds }, (_, index): readonly Task[] => [
+    ...(rounds > 1 ? [announcing(`round ${index + 1} of ${rounds}`)] : []),
+    ...tasksOfRound(index % 2 === 0 ? contenders : contenders.toReversed(), round),
+  ])
+  const ending = await runTasks(tasks.flat(), options).finally(() =>
+    rmSync(directory, { recursive: true, force: true }),
+  )
   return {
+    ending,
     ours: samplesOf(ours),
     theirs: theirs && { name: theirs.name, samples: samplesOf(theirs) },
     floor: samplesOf(floor),
@@ -63,6 +65,8 @@ export const runBench = async (options: BenchOptions): Promise<BenchReport> => {
     isInMemory,
   }
 }
+
+const announcing = (text: string): Task => ({ expectedSeconds: 0, run: ({ note }) => Promise.resolve(note(text)) })
 
 /** Returns the requested phases. If the ensemble is too small to tolerate a failure, skips those that inject one. */
 const feasiblePhases = ({ phases, progress, servers }: BenchOptions): BenchOptions['phases'] => {

@@ -9,6 +9,7 @@ import * as client from '../../../src/client/node/index.js'
 import * as core from '../../../src/core/index.js'
 import { opcode } from '../../../src/wire/client.js'
 import type { Sample } from '../../../tools/bench/growth/growth.js'
+import { figuresOf } from '../../../tools/bench/growth/growth.js'
 import { problemsOf } from '../../../tools/bench/growth/render.js'
 import { judgeRow } from '../../../tools/bench/growth/measure-rows.js'
 import { SUITES } from '../../../tools/bench/growth/suites.js'
@@ -58,17 +59,19 @@ const sampleOf = (timeGrowth: number, memoryGrowth: number): Sample => ({
 
 const [LINEAR, QUADRATIC] = [sampleOf(10, 10), sampleOf(100, 10)]
 
+const always = (sample: Sample, reference?: Sample) => judgeRow(() => Promise.resolve(figuresOf(sample, reference)))
+
 const judge = (...samples: Sample[]) =>
   judgeRow(() => {
     const sample = samples.shift()
-    return sample === undefined ? Promise.reject(new Error('no sample')) : Promise.resolve(sample)
+    return sample === undefined ? Promise.reject(new Error('no sample')) : Promise.resolve(figuresOf(sample))
   })
 
 describe('the check of growth', () => {
   it('accepts a linear row after one sample', async () => {
     const figures = {
-      cpuMs: { usual: 100, tenfold: 1000, factor: 10 },
-      peakMiB: { usual: 50, tenfold: 500, factor: 10 },
+      cpuMs: { usual: 100, tenfold: 1000, factor: 10, limit: 15 },
+      peakMiB: { usual: 50, tenfold: 500, factor: 10, limit: 15 },
     }
     expect(await judge(LINEAR)).toEqual({ kind: 'WithinLimit', ...figures })
   })
@@ -80,32 +83,49 @@ describe('the check of growth', () => {
     [100, 10, 'AboveLimit'],
   ])('takes %d times the time and %d times the memory as %s, despite a long start-up', async (time, memory, kind) => {
     const sample = sampleOf(time, memory)
-    expect((await judge(sample, sample, sample)).kind).toBe(kind)
+    expect((await always(sample)).kind).toBe(kind)
   })
 
-  it('lets the median of three samples decide about a row above the limit', async () => {
-    expect((await judge(QUADRATIC, LINEAR, LINEAR)).kind).toBe('WithinLimit')
-    expect((await judge(QUADRATIC, QUADRATIC, LINEAR)).kind).toBe('AboveLimit')
+  it.each([
+    [45, 30, 'WithinLimit'],
+    [46, 30, 'AboveLimit'],
+    [15, 2, 'WithinLimit'],
+    [16, 2, 'AboveLimit'],
+  ])('takes %d times the time, where the reference takes %d times, as %s', async (time, reference, kind) => {
+    expect((await always(sampleOf(time, 1), sampleOf(reference, 1))).kind).toBe(kind)
   })
 
-  it('ignores the growth of figures that are only noise, but not the growth from such a figure', async () => {
-    const from = (tenfold: Sample['tenfold']): Sample => ({ ...LINEAR, usual: { cpuMs: 1001, peakMiB: 499 }, tenfold })
-    const steep = from({ cpuMs: 1400, peakMiB: 500 })
-    expect((await judge(from({ cpuMs: 1019, peakMiB: 530 }))).kind).toBe('WithinLimit')
-    expect((await judge(steep, steep, steep)).kind).toBe('AboveLimit')
+  it('withstands two disturbed samples, but not three', async () => {
+    expect((await judge(QUADRATIC, QUADRATIC, LINEAR, LINEAR, LINEAR)).kind).toBe('WithinLimit')
+    expect((await judge(QUADRATIC, QUADRATIC, LINEAR, QUADRATIC, LINEAR)).kind).toBe('AboveLimit')
   })
+
+  it.each([
+    [0, 1, 300, 'WithinLimit'],
+    [0, 1, 301, 'AboveLimit'],
+    [500, 490, 2000, 'WithinLimit'],
+    [500, 490, 2001, 'AboveLimit'],
+  ])(
+    'after a start-up of %d ms, takes the growth from the noise of %d ms to %d ms as %s',
+    async (startUp, usual, tenfold, kind) => {
+      const costOf = (cpuMs: number) => ({ cpuMs, peakMiB: 100 })
+      const sample = { startUp: costOf(startUp), usual: costOf(usual), tenfold: costOf(tenfold) }
+      expect((await always(sample)).kind).toBe(kind)
+    },
+  )
 
   it('gives a failed row no figure', async () => {
     expect(await judge(QUADRATIC)).toEqual({ kind: 'Failed', problem: 'no sample' })
   })
 
   it('reports the quadratic and the failed row', async () => {
-    const outcomes = { a: await judge(LINEAR), b: await judge(QUADRATIC, QUADRATIC, QUADRATIC), c: await judge() }
+    const outcomes = { a: await judge(LINEAR), b: await always(QUADRATIC), c: await judge() }
     const rows = Object.entries(outcomes).map(([feature, outcome]) => ({
       interface: 'zab',
       feature,
       unit: 'nodes',
       usual: 1,
+      hasReference: false,
       outcome,
     }))
     expect(problemsOf({ rows })).toEqual([expect.stringContaining('"zab b"'), expect.stringContaining('"zab c"')])

@@ -74,7 +74,8 @@ describe('the report of a steady load', () => {
     [[1.8, 4.9], false],
     [[1.8, 5.1], true],
   ])('with delays of %j ms in its rounds advises a lower rate: %s', (steadyDelayP99Ms, hasWarning) => {
-    const report = { ours: { steadyDelayP99Ms }, theirs: undefined, floor: {}, written: [], isInMemory: false }
+    const samples = { ours: { steadyDelayP99Ms }, theirs: undefined, floor: {} }
+    const report = { ...samples, ending: 'Finished', written: [], isInMemory: false } as const
     expect(render(report, describeMachine(), setting).text.includes('--rate')).toBe(hasWarning)
   })
 })

@@ -115,7 +115,7 @@ describe('runBench', () => {
     expect(existsSync(dataDir) && readdirSync(dataDir)).toEqual([])
   })
 
-  it('cleans up when it is aborted', async () => {
+  it('returns the finished measurements when it is aborted, and cleans up', async () => {
     const stop = new AbortController()
     const progress = {
       step: (text: string): void => {
@@ -125,7 +125,8 @@ describe('runBench', () => {
       note: () => undefined,
       end: () => undefined,
     }
-    await expect(run({ progress, seconds: 60, operations: 100_000_000, stop: stop.signal })).rejects.toThrow()
+    const { ending, ours } = await run({ progress, seconds: 60, operations: 100_000_000, stop: stop.signal })
+    expect([ending, Object.keys(ours)]).toEqual(['Interrupted', ['startMs', 'freshMiB']])
     expect(readdirSync(dataDir)).toEqual([])
   })
 })

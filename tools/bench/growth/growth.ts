@@ -4,11 +4,13 @@ import { median } from '../statistics.js'
 
 export const SCALE = 10
 
-/** Linear work grows 10 times and quadratic work 100 times. The margin is for sorting, caches and noise. */
-export const MAX_GROWTH = 15
+/** Linear work grows 10 times and quadratic work 100 times. This margin is for sorting, caches and noise. */
+const MARGIN = 1.5
 
 /** Smaller figures count as these, because they show a collection or a resize of the heap more than the work. */
 const NOISE = { cpuMs: 20, peakMiB: 32 } as const
+/** Two starts of a command differ by up to this share, so a smaller difference between two runs shows no work either. */
+const START_UP_NOISE = 0.2
 
 export const CostCodec = t.readonly(t.type({ cpuMs: t.number, peakMiB: t.number }), 'Cost')
 
@@ -21,23 +23,37 @@ export interface Growth {
   readonly usual: number
   readonly tenfold: number
   readonly factor: number
+  /** The largest acceptable factor. */
+  readonly limit: number
 }
 
 export type Figures = Readonly<Record<keyof typeof NOISE, Growth>>
 
-const growthOf = (samples: readonly Sample[], resource: keyof Figures): Growth => {
-  const netAt = (size: 'usual' | 'tenfold'): number =>
-    Math.max(0, median(samples.map((sample) => sample[size][resource] - sample.startUp[resource])) ?? NaN)
-  const [usual, tenfold] = [netAt('usual'), netAt('tenfold')]
-  return { usual, tenfold, factor: Math.max(tenfold, NOISE[resource]) / Math.max(usual, NOISE[resource]) }
-}
-
-/** Returns the median costs of a row without start-up, and their growth. */
-export const figuresOf = (samples: readonly Sample[]): Figures => ({
-  cpuMs: growthOf(samples, 'cpuMs'),
-  peakMiB: growthOf(samples, 'peakMiB'),
+const byResource = (growthOf: (resource: keyof Figures) => Growth): Figures => ({
+  cpuMs: growthOf('cpuMs'),
+  peakMiB: growthOf('peakMiB'),
 })
 
-/** Returns whether both time and memory grow at most `MAX_GROWTH` times. Figures without a sample do not. */
+const netOf = ({ startUp, ...sizes }: Sample, resource: keyof Figures): Omit<Growth, 'limit'> => {
+  const netAt = (size: keyof typeof sizes): number => Math.max(0, sizes[size][resource] - startUp[resource])
+  const [usual, tenfold] = [netAt('usual'), netAt('tenfold')]
+  const noise = Math.max(NOISE[resource], START_UP_NOISE * startUp[resource])
+  return { usual, tenfold, factor: Math.max(tenfold, noise) / Math.max(usual, noise) }
+}
+
+/** Returns the costs of a sample and their growth. The limit follows a straight line, or a steeper `reference`. */
+export const figuresOf = (sample: Sample, reference?: Sample): Figures =>
+  byResource((resource) => ({
+    ...netOf(sample, resource),
+    limit: MARGIN * Math.max(SCALE, reference === undefined ? 0 : netOf(reference, resource).factor),
+  }))
+
+/** Returns the median of each figure. A factor thus compares only runs of one sample, which met the same machine. */
+export const medianOf = (all: readonly Figures[]): Figures =>
+  byResource((resource) => {
+    const middle = (field: keyof Growth): number => median(all.map((figures) => figures[resource][field])) ?? NaN
+    return { usual: middle('usual'), tenfold: middle('tenfold'), factor: middle('factor'), limit: middle('limit') }
+  })
+
 export const isWithinLimit = ({ cpuMs, peakMiB }: Figures): boolean =>
-  cpuMs.factor <= MAX_GROWTH && peakMiB.factor <= MAX_GROWTH
+  cpuMs.factor <= cpuMs.limit && peakMiB.factor <= peakMiB.limit

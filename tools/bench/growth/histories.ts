@@ -1,6 +1,6 @@
-/** Correct client histories of any size, as lines of JSON. */
+/** Client histories of any size, as lines of JSON. */
 import { makeRandom } from '../../../simulation/world/random.js'
-import { batchesOf, siblingsIn, toLines, treeIn } from './inputs.js'
+import { batchesOf, siblingsIn, times, toLines, treeIn } from './inputs.js'
 
 const CONCURRENT_SESSIONS = 8
 const SESSIONS_PER_EXPIRY = 10
@@ -61,9 +61,17 @@ export const concurrentHistory = (nodes: number): string[] => {
 }
 
 /** One session creates ephemeral nodes. */
-export const ephemeralHistory = (nodes: number): string[] => {
+export const ephemeralHistory = (nodes: number, nodesIn = siblingsIn): string[] => {
   const recorder = new Recorder()
-  for (const { data, path } of siblingsIn('/app', nodes)) recorder.overlap([create('owner', path, data, 'EPHEMERAL')])
+  for (const { data, path } of nodesIn('/app', nodes)) recorder.overlap([create('owner', path, data, 'EPHEMERAL')])
+  return recorder.lines()
+}
+
+/** One session overwrites a node, and then reads its first value. Only this history is wrong. */
+export const staleHistory = (writes: number): string[] => {
+  const [recorder, path, session] = [new Recorder(), '/app', 'writer']
+  for (const data of times(writes, String)) recorder.overlap([{ session, operation: { op: 'setData', path, data } }])
+  recorder.overlap([{ session, operation: { op: 'getData', path }, result: { data: '' } }])
   return recorder.lines()
 }
 

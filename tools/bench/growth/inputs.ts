@@ -22,6 +22,13 @@ export const siblingsIn = (parent: string, count: number): readonly InputNode[] 
   })
 }
 
+/** V8 hashes a longer string by its length alone. */
+const MAX_HASHED_LENGTH = 16_383
+
+/** Returns children whose paths would all collide in a `Map`, and differ only at their ends. */
+export const longPathsIn = (parent: string, count: number): readonly InputNode[] =>
+  times(count, (index) => ({ path: `${parent}/${String(index).padStart(MAX_HASHED_LENGTH, 'x')}`, data: '' }))
+
 /**
  * Returns descendants of `root`, parents first. Early nodes get more children, so some parents are wide. The depth is
  * independent of the size, because longer paths would make the input grow more than the number of its nodes.

@@ -3,14 +3,17 @@ import { showCount } from '../../../src/text/quantities.js'
 import { alignColumns } from '../../../src/text/tables.js'
 import type { Machine } from '../machine.js'
 import { showMachine } from '../machine.js'
+import { endingWarnings } from '../tasks.js'
 import type { Growth } from './growth.js'
-import { MAX_GROWTH } from './growth.js'
 import type { GrowthReport, RowOutcome } from './measure-rows.js'
 import { titleOf } from './measure-rows.js'
 
-const LEGEND = 'Each resource has its cost at the usual size, and its growth at ten times that size.'
+const LEGEND = 'Each resource has its cost at the usual size, and its growth at ten times that size with the limit.'
 
-const showGrowth = ({ factor, usual }: Growth): readonly string[] => [showCount(usual), `×${factor.toFixed(1)}`]
+const showGrowth = ({ factor, limit, usual }: Growth): readonly string[] => [
+  showCount(usual),
+  `×${factor.toFixed(1)} of ${showCount(limit)}`,
+]
 
 const cellsOf = (outcome: RowOutcome): readonly string[] =>
   outcome.kind === 'Failed' ? ['failed', '-', '-', '-'] : [outcome.cpuMs, outcome.peakMiB].flatMap(showGrowth)
@@ -27,10 +30,10 @@ const tableOf = ({ rows }: GrowthReport): readonly (readonly string[])[] => [
 ]
 
 /** Returns one message per row that has failed or grows too much. */
-export const problemsOf = ({ rows }: GrowthReport): readonly string[] =>
+export const problemsOf = ({ rows }: Pick<GrowthReport, 'rows'>): readonly string[] =>
   rows.flatMap(({ outcome, ...row }) => {
     if (outcome.kind === 'WithinLimit') return []
-    const problem = outcome.kind === 'Failed' ? outcome.problem : `grows more than ${MAX_GROWTH} times`
+    const problem = outcome.kind === 'Failed' ? outcome.problem : 'grows more than its limit'
     return [`"${titleOf(row)}": ${problem}`]
   })
 
@@ -43,7 +46,7 @@ export const renderGrowth = (
   const alignment = 'lllrrrr'
   const rule = Array.from(alignment, (side) => (side === 'r' ? '--:' : '---'))
   const markdown = table.toSpliced(1, 0, rule).map((cells) => `|${cells.join('|')}|`)
-  const notes = `${showMachine(machine)}\n${LEGEND}\n`
+  const notes = `${[showMachine(machine), LEGEND, ...endingWarnings(report.ending)].join('\n')}\n`
   return {
     text: `${alignColumns(alignment, table).join('\n')}\n\n${notes}`,
     markdown: `${notes}\n${markdown.join('\n')}\n`,

@@ -14,6 +14,8 @@ export interface Row {
    * unless the result is right. The sizes of successive calls never fall, and the calls share the fixture's server.
    */
   readonly run: (size: number, fixture: Fixture) => Promise<Cost>
+  /** For a job that no program does in linear time, the plainest way to do it. Its growth replaces the straight line. */
+  readonly reference?: Row['run']
 }
 
 /** The rows of one interface. */

@@ -1,7 +1,7 @@
 /**
  * The process that measures one row, and prints its `Sample` as JSON.
  *
- *     node sample.js INTERFACE FEATURE DIRECTORY
+ *     node sample.js INTERFACE FEATURE DIRECTORY run|reference
  */
 import assert from 'node:assert/strict'
 import type { Cost } from './cost.js'
@@ -10,18 +10,21 @@ import type { Sample } from './growth.js'
 import { SCALE } from './growth.js'
 import { SUITES } from './suites.js'
 
-/** The work of the JIT compiler would otherwise raise the usual cost, and so hide the growth. */
-const WARM_UP_RUNS = 4
+/** Code that the JIT compiler has not yet optimized would raise the usual cost, and so hide the growth. */
+const WARM_UP_RUNS = 3
+/** One short run may contain no collection, or a large one. The tenfold run always pays for its share. */
+const USUAL_RUNS = 3
 
-const [name = '', feature, directory] = process.argv.slice(2)
+const [name = '', feature, directory, variant] = process.argv.slice(2)
 const suite = await SUITES[name]?.()
 const row = suite?.rows.find((each) => each.feature === feature)
-assert(suite && row && directory !== undefined, 'usage: node sample.js INTERFACE FEATURE DIRECTORY')
+const run = variant === 'reference' ? row?.reference : row?.run
+assert(suite && row && run && directory, 'usage: node sample.js INTERFACE FEATURE DIRECTORY run|reference')
 
 const fixture = new Fixture(directory)
 
 const runAt = async (size: number): Promise<Cost> => {
-  const { cpuMs, peakMiB } = await row.run(size, fixture)
+  const { cpuMs, peakMiB } = await run(size, fixture)
   await fixture.endRun()
   return { cpuMs, peakMiB }
 }
@@ -33,14 +36,15 @@ const sampleCold = async (): Promise<Sample> => {
   return { startUp: { ...smallest, cpuMs: smallest.cpuMs - msPerUnit }, usual, tenfold }
 }
 
-/** Takes the memory of the first usual run, before others add their data, and the time of the last. */
+/** Takes the memory of the first usual run, before others add their data, and the mean time of the last ones. */
 const sampleWarm = async (): Promise<Sample> => {
   const [smallest, { peakMiB }] = [await runAt(1), await runAt(row.usual)]
   for (let count = 1; count < WARM_UP_RUNS; count += 1) await runAt(row.usual)
-  const [{ cpuMs }, tenfold] = [await runAt(row.usual), await runAt(SCALE * row.usual)]
+  let cpuMs = 0
+  for (let count = 0; count < USUAL_RUNS; count += 1) cpuMs += (await runAt(row.usual)).cpuMs / USUAL_RUNS
+  const tenfold = await runAt(SCALE * row.usual)
   return { startUp: { ...smallest, cpuMs: 0 }, usual: { cpuMs, peakMiB }, tenfold }
 }
 
-const sample = await (suite.process === 'Cold' ? sampleCold() : sampleWarm())
-await fixture.stop()
+const sample = await (suite.process === 'Cold' ? sampleCold() : sampleWarm()).finally(() => fixture.stop())
 process.stdout.write(JSON.stringify(sample), () => process.exit())

@@ -1,14 +1,55 @@
 /** The rows for `zab/client`. They measure the client's process, against a real server. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Client } from 'zab/client'
 import { connect, operation, register } from 'zab/client'
 import { costDuring } from '../cost.js'
 import { startAndAwait } from '../fixture.js'
-import { pipelined, siblingsIn, times, treeIn } from '../inputs.js'
+import { longPathsIn, pipelined, siblingsIn, times, treeIn } from '../inputs.js'
+import type { PlainLock } from '../plain-lock.js'
+import { plainLock } from '../plain-lock.js'
 import type { Row, Suite } from '../row.js'
 
 const POLL_INTERVAL_MS = 20
 const REGISTRATIONS_AT_ONCE = 40
+
+/** Returns a run in which all waiters queue behind one holder, and then take the lock in turn. */
+const queueFor =
+  (acquire: (client: Client, path: string) => Promise<PlainLock>): Row['run'] =>
+  async (size, fixture) => {
+    const [holder, path, waiters] = [await fixture.connect(), await fixture.newRoot(), await fixture.connectMany(size)]
+    const tokens = new Set<bigint>()
+    const cost = await costDuring(async () => {
+      const first = await acquire(holder, path)
+      const turns = waiters.map(async (waiter) => {
+        const lock = await acquire(waiter, path)
+        tokens.add(lock.token)
+        await lock.release()
+      })
+      while ((await holder.descendantCount(path)) <= size) await sleep(POLL_INTERVAL_MS)
+      await first.release()
+      await Promise.all(turns)
+    })
+    assert.equal(tokens.size, size)
+    return cost
+  }
+
+/** Returns a run in which one client keeps a cache of each node, and all nodes change. */
+const cacheEach =
+  (nodesIn: typeof siblingsIn): Row['run'] =>
+  async (size, fixture) => {
+    const [client, nodes] = [await fixture.connect(), nodesIn(await fixture.newRoot(), size)]
+    await pipelined(nodes, ({ path }) => client.create(path))
+    return costDuring(async () => {
+      const caches = await pipelined(nodes, async ({ path }) => ({ path, cache: await client.cache(path) }))
+      await pipelined(nodes, ({ path }) => client.set(path, 'new'))
+      await pipelined(caches, async ({ cache, path }) => {
+        await cache.sync()
+        assert.equal(cache.get(path)?.data.toString(), 'new')
+        await cache.close()
+      })
+    })
+  }
 
 const rows: readonly Row[] = [
   {
@@ -67,6 +108,8 @@ const rows: readonly Row[] = [
       })
     },
   },
+  { feature: 'many caches', unit: 'caches', usual: 200, covers: [], run: cacheEach(siblingsIn) },
+  { feature: 'long paths', unit: 'caches', usual: 40, covers: [], run: cacheEach(longPathsIn) },
   {
     feature: 'follow',
     unit: 'nodes',
@@ -104,27 +147,8 @@ const rows: readonly Row[] = [
     unit: 'waiters',
     usual: 100,
     covers: [],
-    run: async (size, fixture) => {
-      const [holder, path, waiters] = [
-        await fixture.connect(),
-        await fixture.newRoot(),
-        await fixture.connectMany(size),
-      ]
-      const tokens = new Set<bigint>()
-      const cost = await costDuring(async () => {
-        const first = await holder.lock(path)
-        const turns = waiters.map(async (waiter) => {
-          const lock = await waiter.lock(path)
-          tokens.add(lock.token)
-          await lock.release()
-        })
-        while ((await holder.descendantCount(path)) <= size) await sleep(POLL_INTERVAL_MS)
-        await first.release()
-        await Promise.all(turns)
-      })
-      assert.equal(tokens.size, size)
-      return cost
-    },
+    run: queueFor((client, path) => client.lock(path)),
+    reference: queueFor(plainLock),
   },
   {
     feature: 'register',

@@ -4,6 +4,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import path from 'node:path'
 import { zooCfgFile } from '../../../../src/launcher/node/directory.js'
 import { checkout } from '../../../../src/host/node/project.js'
+import { revocationsIn } from '../../../../src/configuration/revocations.js'
 import { shellQuote } from '../../../../src/configuration/shell-quote.js'
 import { VOTERS } from '../core-ensemble.js'
 import type { Cost } from '../cost.js'
@@ -48,16 +49,24 @@ const backUp = async (size: number, fixture: Fixture): Promise<Cost & { readonly
   return { ...cost, file }
 }
 
+const init = async (size: number, fixture: Fixture): Promise<Cost & { readonly folder: string }> => {
+  const [hosts, folder] = [times(size, (index) => `host${index}.example.org`), fixture.newPath()]
+  const cost = await zab(['init', '--hosts', hosts.join(), '--out-dir', folder])
+  assert.equal(readdirSync(folder).filter((name) => name.startsWith('server.')).length, size)
+  return { ...cost, folder }
+}
+
 const operating: readonly Row[] = [
+  { feature: 'init', unit: 'hosts', usual: 7, covers: ['init'], run: init },
   {
-    feature: 'init',
+    feature: 'init --revoke',
     unit: 'hosts',
     usual: 7,
-    covers: ['init'],
+    covers: [],
     run: async (size, fixture) => {
-      const [hosts, folder] = [times(size, (index) => `host${index}.example.org`), fixture.newPath()]
-      const cost = await zab(['init', '--hosts', hosts.join(), '--out-dir', folder])
-      assert.equal(readdirSync(folder).filter((name) => name.startsWith('server.')).length, size)
+      const { folder } = await init(size, fixture)
+      const cost = await zab(['init', '--revoke', 'program', '--out-dir', folder])
+      assert.equal(revocationsIn(readFileSync(path.join(folder, `server.${size}/authority.pem`), 'utf8'))?.size, 1)
       return cost
     },
   },
@@ -175,27 +184,39 @@ const checking: readonly Row[] = [
   }),
 ]
 
+/** Returns the cost of a search that must hold for this many schedules. */
+const fuzz = async (cases: number, options: readonly string[]): Promise<Cost> => {
+  const result = await zab(['fuzz', ...options, '--cases', String(cases), '--json'])
+  assertReached(result, 'cases', cases)
+  return result
+}
+
+const fuzzWorld = (cases: number, jobs: number): Promise<Cost> =>
+  fuzz(cases, ['--level', 'world', '--jobs', String(jobs)])
+
 const searching: readonly Row[] = [
-  {
-    feature: 'fuzz',
-    unit: 'schedules',
-    usual: 3,
-    covers: ['fuzz'],
-    run: async (size) => {
-      const result = await zab(['fuzz', '--level', 'world', '--cases', String(size), '--json'])
-      assertReached(result, 'cases', size)
-      return result
-    },
-  },
+  { feature: 'fuzz', unit: 'schedules', usual: 3, covers: ['fuzz'], run: (size) => fuzzWorld(size, 1) },
+  // A single job starts no thread. The additional worker counts as start-up.
+  { feature: 'fuzz --jobs', unit: 'workers', usual: 2, covers: [], run: (size) => fuzzWorld(size + 1, size + 1) },
   {
     feature: 'fuzz --node',
     unit: 'schedules',
     usual: 10,
     covers: [],
-    run: async (size) => {
+    run: (size) => {
       const library = [process.execPath, path.join(checkout(), 'docs/examples/library/adapter.mjs')].map(shellQuote)
-      const result = await zab(['fuzz', '--node', library.join(' '), '--cases', String(size), '--json'])
-      assertReached(result, 'cases', size)
+      return fuzz(size, ['--node', library.join(' ')])
+    },
+  },
+  {
+    feature: 'fuzz --replay',
+    unit: 'schedules',
+    usual: 5,
+    covers: [],
+    run: async (size, fixture) => {
+      const schedules = times(size, (seed) => ({ seed, voters: 3, observers: 0, clients: 1, commands: [] }))
+      const result = await zab(['fuzz', '--replay', fixture.newFile(toLines(schedules))])
+      assert.equal(occurrences(result.output, ': held'), size)
       return result
     },
   },

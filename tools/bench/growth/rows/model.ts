@@ -4,7 +4,7 @@ import { operation } from 'zab/client'
 import type { Operation } from 'zab/model'
 import { createService } from 'zab/model'
 import { costDuring } from '../cost.js'
-import { siblingsIn, treeIn } from '../inputs.js'
+import { longPathsIn, siblingsIn, treeIn } from '../inputs.js'
 import type { Row, Suite } from '../row.js'
 
 const SESSION = 1n
@@ -28,7 +28,7 @@ const createTree = (size: number): readonly Operation[] =>
   treeIn('/app', size).map(({ data, path }) => operation.create(path, data))
 
 const rows = [
-  rowOf('requests', 10_000, (size) => [
+  rowOf('requests', 3000, (size) => [
     ...createTree(size),
     ...treeIn('/app', size)
       .toReversed()
@@ -38,14 +38,17 @@ const rows = [
         operation.delete(path, 1),
       ]),
   ]),
-  rowOf('ephemerals', 5000, (size) => [
+  rowOf('ephemerals', 3000, (size) => [
     ...siblingsIn('/app', size).map(({ data, path }) => operation.create(path, data, { ephemeral: true })),
     { op: 'getEphemerals', prefix: '/app' },
     { op: 'closeSession' },
     { op: 'createSession', timeoutMs: 4000 },
     operation.delete('/app'),
   ]),
-  rowOf('quota', 10_000, (size) => [
+  rowOf('long paths', 100, (size) =>
+    longPathsIn('/app', size).flatMap(({ path }) => [operation.create(path), operation.set(path, 'new')]),
+  ),
+  rowOf('quota', 3000, (size) => [
     operation.create('/zookeeper/quota/app'),
     operation.create('/zookeeper/quota/app/zookeeper_limits', `countHardLimit=${size + 1}`),
     operation.create('/zookeeper/quota/app/zookeeper_stats', 'count=0,bytes=0'),

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
 import type { Ensemble, EnsembleOptions, Scenario } from 'zab/testing'
 import { arbitraries, createEnsemble, isError, withRerun } from 'zab/testing'
+import { makeRandom } from '../../../../simulation/world/random.js'
 import type { Cost } from '../cost.js'
 import { costDuring } from '../cost.js'
 import { pipelined, siblingsIn, times, treeIn } from '../inputs.js'
@@ -77,6 +78,35 @@ const rows: readonly Row[] = [
         )
         await ensemble.inject(times(size, (process) => ({ kind: 'crashProcess', process, afterMs: 100 })))
         await Promise.all(processes)
+        assert.equal(ensemble.faults().length, size)
+      }),
+  },
+  {
+    feature: 'timers',
+    unit: 'timers',
+    usual: 5000,
+    covers: [],
+    run: (size) =>
+      costOfRun(0, async () => {
+        const random = makeRandom(SEED)
+        const cancelled = times(size, () => setTimeout(() => assert.fail(), random.below(1000)))
+        const due = times(size, () => new Promise((resolve) => setTimeout(resolve, random.below(1000))))
+        for (const timer of cancelled) clearTimeout(timer)
+        await Promise.all(due)
+      }),
+  },
+  {
+    feature: 'named faults',
+    unit: 'faults',
+    usual: 20,
+    covers: [],
+    run: (size) =>
+      costOfRun(size, async (ensemble) => {
+        const [client, paths] = [ensemble.client(), siblingsIn('/app', size).map(({ path }) => path)]
+        await ensemble.inject(
+          paths.map((path) => ({ kind: 'loseResponse', on: { client: 1, op: 'create', path }, required: true })),
+        )
+        for (const path of paths) await assert.rejects(client.create(path), { code: 'CONNECTIONLOSS' })
         assert.equal(ensemble.faults().length, size)
       }),
   },
