@@ -61,9 +61,9 @@ export const concurrentHistory = (nodes: number): string[] => {
 }
 
 /** One session creates ephemeral nodes. */
-export const ephemeralHistory = (nodes: number, nodesIn = siblingsIn): string[] => {
+export const ephemeralHistory = (nodes: number): string[] => {
   const recorder = new Recorder()
-  for (const { data, path } of nodesIn('/app', nodes)) recorder.overlap([create('owner', path, data, 'EPHEMERAL')])
+  for (const { data, path } of siblingsIn('/app', nodes)) recorder.overlap([create('owner', path, data, 'EPHEMERAL')])
   return recorder.lines()
 }
 

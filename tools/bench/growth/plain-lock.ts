@@ -3,18 +3,17 @@ import type { Client, Lock } from 'zab/client'
 
 export type PlainLock = Pick<Lock, 'token' | 'release'>
 
-const PREFIX = 'lock-'
+const sequenceOf = (name: string): string => name.slice(-10)
 
-/** Waits for the lock. Like `Client.lock`, it lists the queue after each change of its predecessor. */
+const predecessorOf = (sequence: string, names: readonly string[]): string =>
+  names.reduce((last, name) => (sequenceOf(name) < sequence && sequenceOf(name) > sequenceOf(last) ? name : last), '')
+
+/** Waits for the lock. Each name begins with the session's id, as the recipe advises, so the lists are equally long. */
 export const plainLock = async (client: Client, path: string): Promise<PlainLock> => {
-  const own = await client.create(`${path}/${PREFIX}`, '', { ephemeral: true, sequential: true })
-  const name = own.slice(path.length + 1)
+  const own = await client.create(`${path}/${client.sessionId}-lock-`, '', { ephemeral: true, sequential: true })
   for (;;) {
-    const predecessor = (await client.children(path)).reduce(
-      (last, other) => (other < name && other > last ? other : last),
-      '',
-    )
-    if (predecessor === '') return { token: BigInt(name.slice(PREFIX.length)), release: () => client.delete(own) }
+    const predecessor = predecessorOf(sequenceOf(own), await client.children(path))
+    if (predecessor === '') return { token: BigInt(sequenceOf(own)), release: () => client.delete(own) }
     const change = Promise.withResolvers<unknown>()
     if ((await client.exists(`${path}/${predecessor}`, { watch: change.resolve })) !== undefined) await change.promise
   }

@@ -29,11 +29,13 @@ const runAt = async (size: number): Promise<Cost> => {
   return { cpuMs, peakMiB }
 }
 
-/** The start-up is the time at size 0, which lies on the line through the two smaller runs. */
+/** Returns the cost at size 0, which lies on the line through the two smaller runs. */
+const startUpOf = (smallest: number, usual: number): number => smallest - (usual - smallest) / (row.usual - 1)
+
 const sampleCold = async (): Promise<Sample> => {
   const [smallest, usual, tenfold] = [await runAt(1), await runAt(row.usual), await runAt(SCALE * row.usual)]
-  const msPerUnit = (usual.cpuMs - smallest.cpuMs) / (row.usual - 1)
-  return { startUp: { ...smallest, cpuMs: smallest.cpuMs - msPerUnit }, usual, tenfold }
+  const startUp = { cpuMs: startUpOf(smallest.cpuMs, usual.cpuMs), peakMiB: startUpOf(smallest.peakMiB, usual.peakMiB) }
+  return { startUp, usual, tenfold }
 }
 
 /** Takes the memory of the first usual run, before others add their data, and the mean time of the last ones. */
@@ -43,7 +45,7 @@ const sampleWarm = async (): Promise<Sample> => {
   let cpuMs = 0
   for (let count = 0; count < USUAL_RUNS; count += 1) cpuMs += (await runAt(row.usual)).cpuMs / USUAL_RUNS
   const tenfold = await runAt(SCALE * row.usual)
-  return { startUp: { ...smallest, cpuMs: 0 }, usual: { cpuMs, peakMiB }, tenfold }
+  return { startUp: { cpuMs: 0, peakMiB: startUpOf(smallest.peakMiB, peakMiB) }, usual: { cpuMs, peakMiB }, tenfold }
 }
 
 const sample = await (suite.process === 'Cold' ? sampleCold() : sampleWarm()).finally(() => fixture.stop())

@@ -191,13 +191,24 @@ const fuzz = async (cases: number, options: readonly string[]): Promise<Cost> =>
   return result
 }
 
-const fuzzWorld = (cases: number, jobs: number): Promise<Cost> =>
-  fuzz(cases, ['--level', 'world', '--jobs', String(jobs)])
+/** The default schedules differ so much in cost that a few of them are no fair sample of ten times as many. */
+const SMALL_WORLDS = '--level world --servers 1 --observers 0 --clients 1 --faults crash'.split(' ')
 
 const searching: readonly Row[] = [
-  { feature: 'fuzz', unit: 'schedules', usual: 3, covers: ['fuzz'], run: (size) => fuzzWorld(size, 1) },
-  // A single job starts no thread. The additional worker counts as start-up.
-  { feature: 'fuzz --jobs', unit: 'workers', usual: 2, covers: [], run: (size) => fuzzWorld(size + 1, size + 1) },
+  {
+    feature: 'fuzz',
+    unit: 'schedules',
+    usual: 8,
+    covers: ['fuzz'],
+    run: (size) => fuzz(size, [...SMALL_WORLDS, '--jobs', '1']),
+  },
+  {
+    feature: 'fuzz --jobs 2',
+    unit: 'schedules per worker',
+    usual: 4,
+    covers: [],
+    run: (size) => fuzz(2 * size, [...SMALL_WORLDS, '--jobs', '2']),
+  },
   {
     feature: 'fuzz --node',
     unit: 'schedules',
@@ -214,9 +225,10 @@ const searching: readonly Row[] = [
     usual: 5,
     covers: [],
     run: async (size, fixture) => {
-      const schedules = times(size, (seed) => ({ seed, voters: 3, observers: 0, clients: 1, commands: [] }))
+      // A file with a single schedule gets another kind of report.
+      const schedules = times(size + 1, (seed) => ({ seed, voters: 3, observers: 0, clients: 1, commands: [] }))
       const result = await zab(['fuzz', '--replay', fixture.newFile(toLines(schedules))])
-      assert.equal(occurrences(result.output, ': held'), size)
+      assert.equal(occurrences(result.output, ': held'), schedules.length)
       return result
     },
   },

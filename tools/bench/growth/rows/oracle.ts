@@ -11,7 +11,7 @@ import { CoreEnsemble, VOTERS } from '../core-ensemble.js'
 import type { Cost } from '../cost.js'
 import { costDuring } from '../cost.js'
 import { ephemeralHistory, expiryHistory, staleHistory } from '../histories.js'
-import { batchesOf, longPathsIn, times } from '../inputs.js'
+import { batchesOf, times } from '../inputs.js'
 import { SharedLog } from '../node-program.js'
 import type { Row, Suite } from '../row.js'
 
@@ -83,7 +83,6 @@ export const suite: Suite = {
   rows: [
     historyRow('ephemerals', 'nodes', 1000, ephemeralHistory),
     historyRow('expiries', 'sessions', 500, expiryHistory),
-    historyRow('long paths', 'nodes', 100, (size) => ephemeralHistory(size, longPathsIn)),
     historyRow('wrong read', 'writes', 1000, staleHistory, 'Violation'),
     protocol,
     nodeChecks,
