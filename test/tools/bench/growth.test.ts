@@ -100,19 +100,11 @@ describe('the check of growth', () => {
     expect((await judge(QUADRATIC, QUADRATIC, LINEAR, QUADRATIC, LINEAR)).kind).toBe('AboveLimit')
   })
 
-  it.each([
-    [0, 1, 300, 'WithinLimit'],
-    [0, 1, 301, 'AboveLimit'],
-    [500, 490, 2000, 'WithinLimit'],
-    [500, 490, 2001, 'AboveLimit'],
-  ])(
-    'after a start-up of %d ms, takes the growth from the noise of %d ms to %d ms as %s',
-    async (startUp, usual, tenfold, kind) => {
-      const costOf = (cpuMs: number) => ({ cpuMs, peakMiB: 100 })
-      const sample = { startUp: costOf(startUp), usual: costOf(usual), tenfold: costOf(tenfold) }
-      expect((await always(sample)).kind).toBe(kind)
-    },
-  )
+  it('ignores the growth of figures that are only noise, but not the growth from such a figure', async () => {
+    const from = (tenfold: Sample['tenfold']): Sample => ({ ...LINEAR, usual: { cpuMs: 1001, peakMiB: 499 }, tenfold })
+    expect((await judge(from({ cpuMs: 1019, peakMiB: 530 }))).kind).toBe('WithinLimit')
+    expect((await always(from({ cpuMs: 1400, peakMiB: 500 }))).kind).toBe('AboveLimit')
+  })
 
   it('gives a failed row no figure', async () => {
     expect(await judge(QUADRATIC)).toEqual({ kind: 'Failed', problem: 'no sample' })

@@ -6,8 +6,8 @@ import { isAlive, killTree } from '../../../tools/bench/growth/process-tree.js'
 
 it('ends a descendant that has a process group of its own', async () => {
   const parent = spawn(process.execPath, [
-    '-p',
-    `String(require('node:child_process').spawn('sleep', ['60'], { detached: true }).pid)`,
+    '-e',
+    `console.log(String(require('node:child_process').spawn('sleep', ['60'], { detached: true }).pid))`,
   ])
   const pids = [parent.pid ?? expect.unreachable(), Number(String(await once(parent.stdout, 'data')))] as const
   expect(pids.map(isAlive)).toEqual([true, true])

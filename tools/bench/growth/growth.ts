@@ -9,8 +9,6 @@ const MARGIN = 1.5
 
 /** Smaller figures count as these, because they show a collection or a resize of the heap more than the work. */
 const NOISE = { cpuMs: 20, peakMiB: 32 } as const
-/** Two starts of a command differ by up to this share, so a smaller difference between two runs shows no work either. */
-const START_UP_NOISE = 0.2
 
 export const CostCodec = t.readonly(t.type({ cpuMs: t.number, peakMiB: t.number }), 'Cost')
 
@@ -37,7 +35,7 @@ const byResource = (growthOf: (resource: keyof Figures) => Growth): Figures => (
 const netOf = ({ startUp, ...sizes }: Sample, resource: keyof Figures): Omit<Growth, 'limit'> => {
   const netAt = (size: keyof typeof sizes): number => Math.max(0, sizes[size][resource] - startUp[resource])
   const [usual, tenfold] = [netAt('usual'), netAt('tenfold')]
-  const noise = Math.max(NOISE[resource], START_UP_NOISE * startUp[resource])
+  const noise = NOISE[resource]
   return { usual, tenfold, factor: Math.max(tenfold, noise) / Math.max(usual, noise) }
 }
 

@@ -55,12 +55,12 @@ const rows: readonly Row[] = [
   },
   {
     feature: 'servers',
-    unit: 'links',
-    usual: 30,
+    unit: 'counted votes',
+    usual: 1000,
     covers: [],
-    // Every server notifies every other, so the job is the number of pairs.
+    // Every server notifies every other, which then counts all votes again. So the job is the cube of their number.
     run: (size) =>
-      costOfRun(1, (ensemble) => ensemble.client().create('/app/a'), { servers: Math.ceil(Math.sqrt(2 * size)) }),
+      costOfRun(1, (ensemble) => ensemble.client().create('/app/a'), { servers: Math.round(Math.cbrt(size)) }),
   },
   {
     feature: 'processes',
