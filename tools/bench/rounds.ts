@@ -66,7 +66,7 @@ export const runBench = async (options: BenchOptions): Promise<BenchReport> => {
   }
 }
 
-const announcing = (text: string): Task => ({ expectedSeconds: 0, run: ({ note }) => Promise.resolve(note(text)) })
+const announcing = (text: string): Task => ({ expectedSeconds: 0, run: ({ note }) => Promise.try(note, text) })
 
 /** Returns the requested phases. If the ensemble is too small to tolerate a failure, skips those that inject one. */
 const feasiblePhases = ({ phases, progress, servers }: BenchOptions): BenchOptions['phases'] => {

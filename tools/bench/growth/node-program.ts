@@ -32,7 +32,7 @@ export class SharedLog implements Nodes {
         return [...this.catchUp(server), { type: 'result', id: event.id, count: this.committed }]
       case 'durable':
         this.countsOf(server).durable = event.count
-        this.committed = Math.min(...VOTERS.map((id) => this.countsOf(id).durable))
+        this.committed = VOTERS.reduce((least, id) => Math.min(least, this.countsOf(id).durable), Infinity)
         return this.catchUp(server)
       case 'timer':
         return [...this.catchUp(server), TIMER]

@@ -46,7 +46,7 @@ const cacheEach =
       await pipelined(caches, async ({ cache, path }) => {
         await cache.sync()
         assert.equal(cache.get(path)?.data.toString(), 'new')
-        await cache.close()
+        cache.close()
       })
     })
   }
