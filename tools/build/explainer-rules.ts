@@ -1,4 +1,4 @@
-/** Collects what the explainer shows of the specification: each clause and invariant, and the code of each clause. */
+/** Collects what the explainer shows of the specification: clauses and invariants, and the code of each clause. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isLeft } from 'fp-ts/lib/Either.js'
@@ -13,17 +13,23 @@ import { declarationsIn } from './declarations.js'
 /** Matches the pure server, which is the code that runs in the page. */
 const RUNS_IN_PAGE = /^src\/(?:core|server|service)\//
 
-/** Returns the rules of this checkout. Throws if a file of clauses is malformed. */
-export const readRules = (): Rules => {
+/**
+ * Returns the rules that the page's `script` names. The page cannot show the others, such as those of whole servers.
+ * Throws if a file of clauses is malformed.
+ */
+export const readRules = (script: string): Rules => {
+  const words = new Set(script.match(/[\w-]+/g))
+  const isNamed = ({ id }: { readonly id: string }): boolean => words.has(id)
   const files = topics.map((topic) => `spec/clauses/${topic}.md`)
-  const clauses = parseClauses(files.map((file) => ({ file, text: readProjectFile(file) })))
-  if (isLeft(clauses)) throw new Error(clauses.left.join('\n'))
-  const cited = new Set(clauses.right.flatMap(({ declarations }) => declarations))
-  const sources = new Set(clauses.right.flatMap(({ code }) => code).filter((file) => RUNS_IN_PAGE.test(file)))
+  const parsed = parseClauses(files.map((file) => ({ file, text: readProjectFile(file) })))
+  if (isLeft(parsed)) throw new Error(parsed.left.join('\n'))
+  const clauses = parsed.right.filter(isNamed)
+  const cited = new Set(clauses.flatMap(({ declarations }) => declarations))
+  const sources = new Set(clauses.flatMap(({ code }) => code).filter((file) => RUNS_IN_PAGE.test(file)))
   const listings = Object.fromEntries([...sources].flatMap(listingsOf).filter(([key]) => cited.has(key)))
-  const invariants = parseInvariants(readProjectFile('spec/clauses/invariants.md'))
+  const invariants = parseInvariants(readProjectFile('spec/clauses/invariants.md')).filter(isNamed)
   const byId = Object.fromEntries([
-    ...clauses.right.map((clause) => [clause.id, ruleOf(clause, listings)] as const),
+    ...clauses.map((clause) => [clause.id, ruleOf(clause, listings)] as const),
     ...invariants.map((each) => [each.id, ruleOf({ ...each, premises: [], declarations: [] }, listings)] as const),
   ])
   return { byId, listings }
@@ -47,6 +53,6 @@ const listingsOf = (file: string): readonly (readonly [string, Listing])[] => {
     // The blank lines and the heading of a section come before the last empty line above the name.
     const from = Math.max(start, source.lastIndexOf('\n\n', label.start))
     const line = source.slice(0, label.start).split('\n').length
-    return [`${file}#${name}`, { name, file, line, text: source.slice(from, end).replace(/^\n+/, '') }]
+    return [`${file}#${name}`, { line, text: source.slice(from, end).replace(/^\n+/, '') }]
   })
 }

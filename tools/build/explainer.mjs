@@ -33,8 +33,8 @@ const bundleScript = async () => {
       rollupOptions: {
         input: path.join(page, 'main.tsx'),
         output: { codeSplitting: false },
-        // Loading a module of the simulator has no effect, so the page omits those that it does not use.
-        treeshake: { moduleSideEffects: (id) => !id.startsWith(path.join(root, 'simulation')) },
+        // No module is imported for its effects, so the page omits each one whose exports it does not use.
+        treeshake: { moduleSideEffects: false },
       },
     },
   })
@@ -48,16 +48,18 @@ const bundleScript = async () => {
 export const bundleExplainer = async (file) => {
   const script = await bundleScript()
   const { readRules } = await importCompiled('tools/build/explainer-rules.js')
+  const { readShortestTraces } = await importCompiled('tools/build/explainer-traces.js')
   const { embed } = await importCompiled('tools/explainer/embedded.js')
   // An inline script must not contain a closing script tag or the start of an HTML comment.
   const code = script.code.replaceAll('</script', '<\\/script')
   if (code.includes('<!--')) throw new Error('cannot inline the script because it contains an HTML comment')
   const read = (name) => readFileSync(path.join(page, name), 'utf8')
   const style = ['stage.css', 'style.css', 'details.css'].map(read).join('')
-  const parts = { style, script: code, rules: embed('rules', readRules()) }
+  const data = embed('rules', readRules(code)) + embed('shortest', readShortestTraces())
+  const parts = { style, script: code, data }
   writeFileSync(
     file,
-    read('page.html').replace(/\/\*(style|script|rules)\*\//g, (_, name) => parts[name]),
+    read('page.html').replace(/\/\*(style|script|data)\*\//g, (_, name) => parts[name]),
   )
   return script.moduleIds
 }

@@ -12,15 +12,21 @@ export interface Rule {
 
 /** The source text of one declaration. */
 export interface Listing {
-  readonly name: string
-  readonly file: string
   readonly line: number
   readonly text: string
 }
 
 export interface Rules {
   readonly byId: Readonly<Record<string, Rule>>
+  /** The key is `file#name`. */
   readonly listings: Readonly<Record<string, Listing>>
+}
+
+/** The shortest counterexample of a museum bug. */
+export interface ShortestTrace {
+  /** The bounds of the search, such as "with 2 servers and no restarts". */
+  readonly within: string
+  readonly steps: readonly string[]
 }
 
 /** The run of a report of `zab fuzz --html`. */
@@ -31,10 +37,14 @@ export interface Report {
   readonly seed: number
   /** `held`, `unknown`, or `violated: ` and an id. */
   readonly verdict: string
+  /** A sentence that limits the verdict, such as that a replay differs from the recorded run. */
+  readonly warning?: string | undefined
 }
 
 export interface Embedded {
   readonly rules: Rules
+  /** By the id of the bug. It lacks the bugs that exploration cannot detect. */
+  readonly shortest: Readonly<Record<string, ShortestTrace>>
   readonly report: Report
 }
 

@@ -22,19 +22,19 @@ export const ClauseText = ({ id }: { readonly id: string }) => {
       {() => (
         <div class="rule">
           <div class="prose" dangerouslySetInnerHTML={{ __html: rule.textHtml }} />
-          {rule.code.map((key) => listings[key] && <Code key={key} listing={listings[key]} />)}
+          {rule.code.map((key) => listings[key] && <Code key={key} id={key} listing={listings[key]} />)}
         </div>
       )}
     </Collapsible>
   )
 }
 
-const Code = ({ listing: { name, file, line, text } }: { readonly listing: Listing }) => (
+const Code = ({ id, listing: { line, text } }: { readonly id: string; readonly listing: Listing }) => (
   <Collapsible
     class="code"
     summary={
       <>
-        Code: <code>{name}</code> <small>{`${file}:${line}`}</small>
+        Code: <code>{id.split('#')[1]}</code> <small>{id.replace(/#.*/, `:${line}`)}</small>
       </>
     }
   >
