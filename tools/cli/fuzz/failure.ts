@@ -228,7 +228,7 @@ const CAUSE_NOTE = 'Start there, although the cause may be elsewhere'
 const SHRINKING_NOTE =
   'shrinking did not finish, so the failure may not need all the commands and settings below. Raise --shrink'
 
-const DIVERGENCE_NOTE =
+export const DIVERGENCE_NOTE =
   'this run differs from the recorded one, because the token comes from a different version of the code'
 
 const NODE_DIVERGENCE_NOTE = 'two runs of this schedule differ, so the program has changed or is not deterministic'

@@ -2,7 +2,7 @@
 import { explainerPage } from '../../explainer/load-page.js'
 import { renderPage } from '../../../simulation/fuzzing/page.js'
 import type { Failure } from './failure.js'
-import { notesOf, replayCommandOf, settingsOf, violatedIdOf } from './failure.js'
+import { DIVERGENCE_NOTE, notesOf, replayCommandOf, settingsOf, violatedIdOf } from './failure.js'
 import type { FuzzFlags } from './flags.js'
 import { stepSummary } from './github.js'
 import { renderJunit } from './junit.js'
@@ -54,13 +54,14 @@ export const writePage = (file: string, failure: Failure | undefined, seed: numb
     process.stderr.write(`Did not write ${file}, because no schedule failed.\n`)
     return undefined
   }
-  const { account, token, node, options } = failure
+  const { account, token, node, options, isAnotherRun } = failure
+  const warning = isAnotherRun ? DIVERGENCE_NOTE : undefined
   const command = commandLine()
   const notes = [...notesOf(failure), `command: ${command}`, `seed: ${seed}`]
   return writeHtml(
     file,
     node === undefined && !('level' in options)
-      ? explainerPage({ token, command, seed, verdict: verdictOf(failure) })
+      ? explainerPage({ token, command, seed, verdict: verdictOf(failure), warning })
       : renderPage(account, replayCommandOf(failure), notes, settingsOf(failure)),
   )
 }

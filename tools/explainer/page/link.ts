@@ -7,10 +7,13 @@
  * - `at`: the number of the step. The page opens paused there, unless the fragment has `play`.
  * - `waiting`: the server of a write that waits for a leader, once for each such write.
  * - `details`, `why` and `speed`: the detailed view, the answer to the caption's question, and the playback speed.
+ * - `report`: in a report, the checksum of its token. The file may have been written again since the link was made.
  */
+import CRC32 from 'crc-32'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, isLeft, isRight, left, map } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
+import type { Report } from '../embedded.js'
 import { opening } from '../run/failover.js'
 import { play, scenarioUpTo } from '../run/play.js'
 import { allPresets } from '../run/scenarios.js'
@@ -26,6 +29,8 @@ export interface Screen {
   readonly player: Player
   readonly showsDetails: boolean
   readonly speed: number
+  /** Identifies the report that the page carries, if any. */
+  readonly reportId?: string
 }
 
 /** A screen, and the reason why the user's last request has failed. */
@@ -43,9 +48,24 @@ export const openOrFirst = (requested: Either<string, Player>): Opened => {
   return { ...DEFAULT_VIEW, player: first.right, problem: `${requested.left} Here is the first scenario instead.` }
 }
 
+const parametersOf = (hash: string): URLSearchParams => new URLSearchParams(hash.replace(/^#/, ''))
+
+/**
+ * Opens a URL fragment in a report. It follows a link that this report has made, or one that only names a scenario.
+ * Any other fragment may come from an earlier report in the same file, so the report's own run opens instead.
+ */
+export const openInReport = async ({ token }: Pick<Report, 'token'>, hash: string): Promise<Opened> => {
+  const parameters = parametersOf(hash)
+  const reportId = (CRC32.str(token) >>> 0).toString(16)
+  const isCurrent = parameters.has('report')
+    ? parameters.get('report') === reportId
+    : parameters.has('scenario') && !parameters.has('run')
+  return { ...(await openLink(isCurrent ? hash : `run=${token}`)), reportId }
+}
+
 /** Opens a URL fragment. An empty one opens the first scenario. */
 export const openLink = async (hash: string): Promise<Opened> => {
-  const parameters = new URLSearchParams(hash.replace(/^#/, ''))
+  const parameters = parametersOf(hash)
   if (parameters.size === 0) return openOrFirst(openPreset(opening))
   if (['at', 'changed'].some((name) => !/^\d+$/.test(parameters.get(name) ?? '0')))
     return openOrFirst(left('The step in this link is not a number.'))
@@ -126,7 +146,7 @@ const openToken = async (token: string, isLive: boolean): Promise<Either<string,
 }
 
 /** Returns the URL fragment that restores the screen. */
-export const linkTo = async ({ player, showsDetails, speed }: Screen): Promise<string> => {
+export const linkTo = async ({ player, showsDetails, speed, reportId }: Screen): Promise<string> => {
   const { run, preset, script, position, isLive, isPlaying, showsAnswer } = player
   const last = run.frames.at(-1)
   // An unchanged recording is linked by its id or by its original scenario.
@@ -139,6 +159,7 @@ export const linkTo = async ({ player, showsDetails, speed }: Screen): Promise<s
     ...player.waiting.map((server) => `waiting=${server}`),
     ...(speed === DEFAULT_VIEW.speed ? [] : [`speed=${speed}`]),
     ...(preset === undefined || script.changedAt === undefined ? [] : [`changed=${script.changedAt}`]),
+    ...(reportId === undefined ? [] : [`report=${reportId}`]),
     ...(preset !== undefined && !isLive ? [] : [`run=${await packInBrowser(scenario)}`]),
   ].join('&')}`
 }

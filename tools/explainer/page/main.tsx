@@ -1,4 +1,4 @@
-/** The page's entry point. It opens the run in the URL, or else the run of a report, or else the first scenario. */
+/** The page's entry point. It opens the run that the address names, or else the run of a report or the first scenario. */
 import { render } from 'preact'
 import { isRight } from 'fp-ts/lib/Either.js'
 import { renderScenario } from '../../../simulation/world/scenario/scenario.js'
@@ -7,11 +7,11 @@ import { unpackInBrowser } from '../token.js'
 import { App } from './app.js'
 import { readEmbedded } from './embedded.js'
 import { ignoreDoubleClicks, keepFocus } from './keys.js'
-import { openLink } from './link.js'
+import { openInReport, openLink } from './link.js'
 
 const page = document.querySelector('#page')
 const report = readEmbedded('report')
-const openHash = (hash: string) => openLink(hash === '' && report !== undefined ? `run=${report.token}` : hash)
+const openHash = (hash: string) => (report === undefined ? openLink(hash) : openInReport(report, hash))
 const first = await openHash(location.hash)
 
 // Two tokens of one scenario may differ, because the browser compresses in its own way.
