@@ -14,9 +14,8 @@ import { makeRandom } from '../world/random.js'
 import type { World } from '../world/world.js'
 import { makeWorld } from '../world/world.js'
 import { makeInvariantChecks } from './invariants/hooks.js'
-import type { WorldChecker } from './basic-checks.js'
-import { type NamedCheck, selectCheckers } from './named-checks.js'
-import { WORLD_CHECKS } from './table.js'
+import { selectCheckers } from './named-checks.js'
+import { WORLD_CHECKS, type WorldChecker } from './table.js'
 
 type Clients = Parameters<typeof historyOf>[0]
 
@@ -40,19 +39,11 @@ export interface CheckedWorld extends World {
  * Starts a world whose every step is checked. The first violation halts the run. `program` is the server
  * implementation under test. `options.checks` selects the checks from table.ts.
  */
-export const makeCheckedWorld = (options: WorldOptions, program: Program = server): CheckedWorld =>
-  makeWorldCheckedBy(WORLD_CHECKS, options, program)
-
-/** Does the same with a part of the table. */
-export const makeWorldCheckedBy = (
-  table: Readonly<Record<string, NamedCheck<WorldChecker>>>,
-  options: WorldOptions,
-  program: Program,
-): CheckedWorld => {
+export const makeCheckedWorld = (options: WorldOptions, program: Program = server): CheckedWorld => {
   const { view, start } = makeWorld(options, program)
   const invariants = makeInvariantChecks(options, view)
   const checkers: readonly WorldChecker[] = [
-    ...selectCheckers<WorldChecker>(table, options.checks),
+    ...selectCheckers<WorldChecker>(WORLD_CHECKS, options.checks),
     ...(options.monitors ?? []),
   ]
   const hooks = checkers.map((checker) => checker(options, view.report, { view, invariants }))

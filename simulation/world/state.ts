@@ -131,10 +131,17 @@ export const noteTraffic = (world: WorldState, server: ServerId, traffic: Server
   if (text !== undefined) note(world, isWatchEvent ? 'helpful' : 'detail', server, text)
 }
 
+/** Runs the next scheduled event. Returns false if the simulation has halted, or has reached `untilMs` without one. */
+export const runNextUntil = (world: WorldState, untilMs: number): boolean => {
+  if (world.violation !== undefined || !world.clock.runNext(untilMs)) return false
+  for (const hooks of world.attachedHooks) hooks.afterEvent?.()
+  return true
+}
+
 /** Advances to the next scheduled event and runs it. Returns false if there is none or the simulation has halted. */
-export const runNext = ({ clock, violation }: WorldState): boolean => {
-  const dueMs = clock.nextEventMs()
-  return dueMs !== undefined && violation === undefined && clock.runNext(dueMs)
+export const runNext = (world: WorldState): boolean => {
+  const dueMs = world.clock.nextEventMs()
+  return dueMs !== undefined && runNextUntil(world, dueMs)
 }
 
 /** The step limit for one `advance`. Exceeding it is reported as a livelock. */
@@ -142,9 +149,8 @@ const MAX_STEPS_PER_ADVANCE = 200_000
 
 /** Advances simulated time by the given duration and runs the scheduled events in order. */
 export const advance = (world: WorldState, ms: number): void => {
-  const { clock } = world
-  const untilMs = clock.nowMs() + ms
+  const untilMs = world.clock.nowMs() + ms
   const stepLimit = world.steps + MAX_STEPS_PER_ADVANCE
-  while (world.violation === undefined && clock.runNext(untilMs))
+  while (runNextUntil(world, untilMs))
     if (world.steps > stepLimit) report(world, LIVELOCK, `more than ${MAX_STEPS_PER_ADVANCE} steps in ${ms} ms`)
 }

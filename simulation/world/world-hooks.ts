@@ -35,6 +35,8 @@ export interface WorldStep extends Pick<ServerStep, 'effects' | 'clauses'> {
 export interface WorldHooks {
   /** Called before a command runs. */
   readonly beforeCommand?: (command: Command) => void
+  /** Called after each scheduled event, which may be any number of steps. */
+  readonly afterEvent?: () => void
   /** Called before the first step of a process, with the state that it has recovered from its disk. */
   readonly started?: (id: ServerId, recovered: Recovered) => void
   /** Called when a server has computed a step, before any of its effects. */

@@ -9,7 +9,7 @@ import type { Caption } from './captions.js'
 export const violationCaption = (before: View | undefined, view: View): Caption | undefined => {
   const verdict = verdictOf(view)
   if (verdict.kind === 'holds' || (before !== undefined && verdictOf(before).kind === 'violated')) return undefined
-  const finding = view.findings.at(-1)
+  const [finding] = view.findings
   const text =
     finding === undefined ? { headline: verdict.summary, detail: `${view.title}.` } : describeFinding(finding)
   return { ...text, chapter: 'violation', isViolation: true }
