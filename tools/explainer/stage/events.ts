@@ -1,6 +1,6 @@
 /**
- * Detects the events that the narration reports, by comparing a frame with the previous one. It never reads the frame's
- * command, because a command may have no effect.
+ * Detects the events that the narration reports, by comparing a frame with the previous one. The frame's command
+ * is no evidence of an event, because a command may have no effect.
  */
 import { isSameValue } from '../../../simulation/world/equality.js'
 import type { ServerId } from '../../../src/core/configuration.js'
@@ -60,7 +60,7 @@ export const eventsOf = (before: View, frame: Frame, after: View): readonly Prot
   ...after.servers.flatMap((server, index) => changesOfServer(before.servers[index] ?? server, server, after)),
   ...frame.handled.flatMap((handled) => [...promiseIn(frame, handled), ...syncsIn(handled)]),
   ...notableReadsIn(before, frame),
-  ...changesOfLinks(before, after),
+  ...changesOfLinks(before, after, frame),
   ...after.servers.flatMap((server, index) => changesOfProcess(before.servers[index] ?? server, server, frame)),
 ]
 
@@ -85,7 +85,7 @@ const changesOfProcess = (server: ServerView, after: ServerView, { handled }: Fr
   return server.isFrozen === after.isFrozen ? [] : [{ kind: after.isFrozen ? 'Frozen' : 'Resumed', server }]
 }
 
-const changesOfLinks = (before: View, after: View): readonly ProtocolEvent[] => {
+const changesOfLinks = (before: View, after: View, { command }: Frame): readonly ProtocolEvent[] => {
   if (after.cuts.length === 0) return before.cuts.length === 0 ? [] : [{ kind: 'LinksHealed' }]
   const cuts = after.cuts.filter((cut) => !before.cuts.some((old) => isSameValue(old, cut)))
   if (cuts.length === 0) return []
@@ -93,7 +93,10 @@ const changesOfLinks = (before: View, after: View): readonly ProtocolEvent[] => 
   const isCutOff = ({ id }: ServerView, view: View): boolean =>
     view.cuts.filter(({ from, to }) => from !== to && (from === id || to === id)).length ===
     4 * (view.servers.length - 1)
-  const server = before.servers.find((each) => isCutOff(each, after) && !isCutOff(each, before))
+  const cutOff = before.servers.filter((each) => isCutOff(each, after) && !isCutOff(each, before))
+  // Blocking the last link between two servers cuts off both, so only the command tells which one it has isolated.
+  const targets = command?.kind === 'isolate' ? [command.server] : command?.kind === 'partition' ? command.group : []
+  const server = cutOff.length === 1 ? cutOff[0] : cutOff.find(({ id }) => targets.includes(id))
   return [server === undefined ? { kind: 'LinksCut', cuts } : { kind: 'Isolated', server }]
 }
 
