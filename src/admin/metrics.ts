@@ -49,6 +49,10 @@ export const sizeOf = (sizes: Measurements, which: 'last' | 'min' | 'max'): numb
 export const modeOf = (view: AdminView): string =>
   view.standalone && view.metrics.mode === 'leader' ? 'standalone' : view.metrics.mode
 
+/** Like `modeOf`, but a leader with `leaderServes=no` is a leader, although its mode is "not serving". */
+export const roleOf = (view: AdminView): string =>
+  view.state.service.kind === 'Leader' && !view.standalone ? 'leader' : modeOf(view)
+
 /** Returns the node count. To match Apache ZooKeeper, the root counts twice: as `/` and as the empty path. */
 export const nodeCountOf = ({ metrics }: AdminView): number => metrics.nodeCount + 1
 

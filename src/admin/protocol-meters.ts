@@ -43,6 +43,10 @@ export class ProtocolMeters implements ProtocolMetrics {
     this.idleSinceMs = nowMs()
   }
 
+  get outageSinceMs(): number | undefined {
+    return this.isInPeriod ? undefined : this.confirmedAtMs
+  }
+
   /** Called after each server step, before its effects are performed. */
   stepped(event: ServerEvent, { lastProcessed, lease, peer, service }: Server): void {
     if (event.kind === 'Received') this.countReceived(event.packet)

@@ -9,8 +9,9 @@ import type { Rates } from './recent-rates.js'
 import type { MemberView } from './ensemble.js'
 import { membersOf, readinessOf } from './ensemble.js'
 import { leaderPageOf } from './leader-page.js'
-import { modeOf, nodeCountOf } from './metrics.js'
+import { nodeCountOf, roleOf } from './metrics.js'
 import { maximumOf, sparklineOf } from './sparkline.js'
+import { STATUS_SCRIPT } from './status-script.js'
 import { STALE_AFTER_MS, STYLE } from './status-style.js'
 import type { AdminView, ServicePeriod } from './view.js'
 
@@ -21,10 +22,11 @@ export const statusPage = (view: AdminView, rates: readonly Rates[], commandUrl:
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-<meta http-equiv="refresh" content="${SAMPLE_INTERVAL_MS / 1000}">
-<title>${name}: ${modeOf(view)}</title>
+<noscript><meta http-equiv="refresh" content="${SAMPLE_INTERVAL_MS / 1000}"></noscript>
+<script type="module">${STATUS_SCRIPT}</script>
+<title>${name}: ${roleOf(view)}</title>
 <style>${STYLE}</style>
-<header><h1>${name}</h1><p class="role">${modeOf(view)}</p>${showReadiness(view)}</header>
+<header><h1>${name}</h1><p class="role">${roleOf(view)}</p>${showReadiness(view)}</header>
 ${showUpdate(view)}
 ${showFacts(view)}
 ${showRates(rates)}
@@ -41,22 +43,23 @@ const escape = (text: string): string => escapeText(plainLine(text, MAX_TEXT_LEN
 /** The maximum number of characters shown for a host name or a reason. */
 const MAX_TEXT_LENGTH = 300
 
-/** Formats a wall-clock time to the second. The page has no script, so it cannot use the reader's time zone. */
+/** Formats a wall-clock time to the second. The server does not know the reader's time zone. */
 const showTime = (wallMs: number): string => {
   const iso = new Date(wallMs).toISOString()
   return `<time datetime="${iso}">${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC</time>`
 }
 
-/** A browser keeps the page while a hung server ignores the refresh. The stylesheet then reveals the warning. */
+/** A browser keeps the page while the server sends no new one. The stylesheet then reveals the warning. */
 const showUpdate = ({ now }: AdminView): string =>
   `<p class="quiet" id="updated">Updated ${showTime(now.wallMs)}</p>` +
   `<p id="stale" role="alert">Out of date: the server has sent no update for over ${showDuration(STALE_AFTER_MS)}. It may be hung or unreachable.</p>`
 
 const showReadiness = (view: AdminView): string => {
   const failed = readinessOf(view).filter(({ holds }) => !holds)
-  return failed.length === 0
-    ? '<p class="good">ready</p>'
-    : `<p class="bad">not ready</p><ul>${failed.map(({ name, why }) => `<li>${name}: ${escape(why)}</li>`).join('')}</ul>`
+  if (failed.length === 0) return '<p class="good">ready</p>'
+  if (roleOf(view) === 'leader' && failed.every(({ name }) => name === 'serving'))
+    return '<p class="good">healthy</p><ul><li>With leaderServes=no, it accepts no clients, so /readyz fails.</li></ul>'
+  return `<p class="bad">not ready</p><ul>${failed.map(({ name, why }) => `<li>${name}: ${escape(why)}</li>`).join('')}</ul>`
 }
 
 /** Renders the server's key figures as an HTML description list. */
@@ -138,24 +141,39 @@ const CLASSES: Readonly<Record<MemberView['status'], string>> = {
   unknown: 'quiet',
 }
 
-/** Renders one row per period during which this server served clients. Its leader may have been elected long before. */
-const showPeriods = ({ now, own, protocol, statistics }: AdminView): string => {
-  const timeOf = (monotonicMs: number): string => showTime(now.wallMs - (now.monotonicMs - monotonicMs))
+/**
+ * Renders the outage in progress, if any, and one row per period during which this server served clients. Its leader may
+ * have been elected long before.
+ */
+const showPeriods = (view: AdminView): string => {
+  const { own, protocol, statistics } = view
+  const periods = protocol.recentPeriods.map(({ service, sinceMs, downtimeMs }) => [
+    showMoment(view, sinceMs),
+    'epoch' in service ? String(service.epoch) : '–',
+    leaderOf(service, own.id),
+    downtimeMs === undefined ? 'unknown' : `up to ${showDowntime(downtimeMs)}`,
+  ])
   return table(
     'Recent elections and outages',
     ['Serving since', 'Epoch', 'Leader', 'Downtime before'],
-    protocol.recentPeriods.map(({ service, sinceMs, downtimeMs }) => [
-      timeOf(sinceMs),
-      'epoch' in service ? String(service.epoch) : '–',
-      leaderOf(service, own.id),
-      downtimeMs === undefined ? 'unknown' : `up to ${showDowntime(downtimeMs)}`,
-    ]),
-    `This process started at ${timeOf(statistics.startedAtMs)}, and knows nothing earlier. ` +
-      (protocol.recentPeriods.length === 0
-        ? 'It has not served yet.'
-        : 'The times are those of this server alone. Its downtime counts from its last confirmed contact with a quorum.'),
+    [...showOutage(view), ...periods],
+    `This process started at ${showMoment(view, statistics.startedAtMs)}, and knows nothing earlier. ` +
+      'The times are those of this server alone. Its downtime counts from its last confirmed contact with a quorum.',
   )
 }
+
+/** Returns the row of the outage in progress, or no row. Before the first period, it has begun before the process. */
+const showOutage = (view: AdminView): readonly (readonly string[])[] => {
+  const { recentPeriods, outageSinceMs } = view.protocol
+  const [bound, sinceMs] =
+    recentPeriods.length === 0 ? ['at least', view.statistics.startedAtMs] : ['up to', outageSinceMs]
+  if (sinceMs === undefined) return []
+  const state = `<span class="bad" id="outage">not serving since ${showMoment(view, sinceMs)}</span>`
+  return [[state, '–', '–', `${bound} ${showDowntime(view.now.monotonicMs - sinceMs)} so far`]]
+}
+
+const showMoment = ({ now }: AdminView, monotonicMs: number): string =>
+  showTime(now.wallMs - (now.monotonicMs - monotonicMs))
 
 /** Keeps the seconds of a long outage, which `showDuration` drops. */
 const showDowntime = (ms: number): string => {
@@ -169,7 +187,7 @@ const leaderOf = (service: ServicePeriod['service'], self: number): string => {
   return service.kind === 'Leader' ? `${self} (this server)` : String(service.leader)
 }
 
-/** Renders a section with a table, omitted if it has no rows, and an optional note. The caller escapes the text. */
+/** Renders a section with a table and an optional note. The caller escapes the text. */
 const table = (
   title: string,
   headers: readonly string[],
@@ -178,9 +196,6 @@ const table = (
 ): string => {
   const row = (cells: readonly string[], tag: 'th' | 'td'): string =>
     `<tr>${cells.map((cell) => `<${tag}>${cell}</${tag}>`).join('')}</tr>`
-  const body =
-    rows.length === 0
-      ? ''
-      : `<div><table>${row(headers, 'th')}${rows.map((cells) => row(cells, 'td')).join('')}</table></div>`
+  const body = `<div><table>${row(headers, 'th')}${rows.map((cells) => row(cells, 'td')).join('')}</table></div>`
   return `<section><h2>${title}</h2>${body}${note === '' ? '' : `<p class="quiet">${note}</p>`}</section>`
 }

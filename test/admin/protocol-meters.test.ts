@@ -64,10 +64,13 @@ it('counts an outage from the last renewal of the lease, with or without an elec
   step(5000, LEADER, 4900)
   // The leader loses its lease, and regains it.
   step(15_000, LEADER, 4900, 15_000)
+  expect(meters.outageSinceMs).toBe(4900)
   step(16_000, LEADER, 15_900)
+  expect(meters.outageSinceMs).toBeUndefined()
   step(20_000, LEADER, 19_900)
   // It is paused for a minute, and then needs only 200 ms to find the new leader.
   step(80_000, IDLE, 0, 80_000)
+  expect(meters.outageSinceMs).toBe(19_900)
   step(80_200, FOLLOWER, 80_100)
   expect(meters.recentPeriods).toEqual([
     { service: FOLLOWER, sinceMs: 80_200, downtimeMs: 60_300 },

@@ -10,6 +10,8 @@ import { view } from './view.js'
 const show = (seen: AdminView): string =>
   statusPage(seen, [{ requests: 12.34, transactions: 0, latencyMs: undefined }], '/commands')
 
+const withoutClients: AdminView = { ...view, metrics: { ...view.metrics, mode: 'not serving' } }
+
 describe('the status page', () => {
   it('shows the server state, rates, members and recent elections', () => {
     const page = show(view)
@@ -44,10 +46,33 @@ describe('the status page', () => {
   })
 
   it('shows why a server is not ready', () => {
-    const unready: AdminView = { ...view, metrics: { ...view.metrics, mode: 'not serving', epoch: undefined } }
+    const unready: AdminView = { ...withoutClients, state: { ...view.state, service: { kind: 'NotServing' } } }
     const { why } = readinessOf(unready)[0] ?? expect.unreachable()
     expect(show(unready)).toContain('<p class="bad">')
     expect(show(unready)).toContain(`<ul><li>serving: ${why}</li></ul>`)
+  })
+
+  it('shows a leader with leaderServes=no as a leader, which is healthy unless another check fails', () => {
+    expect(show(withoutClients)).toContain('<p class="role">leader</p><p class="good">')
+    const stalled = { ...withoutClients, disk: { ...view.disk, isStalled: true } }
+    const trust = { ...view.state.trust, divergedAt: view.metrics.lastZxid }
+    for (const unhealthy of [stalled, { ...withoutClients, state: { ...view.state, trust } }])
+      expect(show(unhealthy)).toContain('<p class="role">leader</p><p class="bad">')
+  })
+
+  it('lists an outage in progress with its start and its length, also before the first election', () => {
+    const outageOf = (protocol: Partial<AdminView['protocol']>) =>
+      /id="outage".*?datetime="([^"]*)".*?(\d+)&nbsp;s/
+        .exec(
+          show({
+            ...view,
+            statistics: { ...view.statistics, startedAtMs: 21_000 },
+            protocol: { ...view.protocol, ...protocol },
+          }),
+        )
+        ?.slice(1)
+    const ago = (seconds: number) => [new Date(view.now.wallMs - 1000 * seconds).toISOString(), String(seconds)]
+    expect([{}, { outageSinceMs: 49_000 }, { recentPeriods: [] }].map(outageOf)).toEqual([undefined, ago(12), ago(40)])
   })
 
   it('escapes markup in untrusted text', () => {

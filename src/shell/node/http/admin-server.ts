@@ -1,4 +1,5 @@
 /** Routes of the admin server: JSON commands, health probes and the status page. src/admin implements them. */
+import { hash } from 'node:crypto'
 import type { AdminTarget, Whitelist } from '../../../admin/commands.js'
 import { ALL_COMMANDS, commandOf, needsSuperuser, NOT_SERVING } from '../../../admin/commands.js'
 import { readinessOf, showReadiness } from '../../../admin/ensemble.js'
@@ -6,6 +7,7 @@ import type { JsonObject } from '../../../admin/json.js'
 import { jsonChunks } from '../../../admin/json.js'
 import type { Rates } from '../../../admin/recent-rates.js'
 import { statusPage } from '../../../admin/status-page.js'
+import { STATUS_SCRIPT } from '../../../admin/status-script.js'
 import { isCrossSite } from './guard.js'
 import type { HttpResponse, HttpRequest } from './http-port.js'
 import { text } from './http-port.js'
@@ -42,9 +44,11 @@ export const makeAdminHandler =
     )
   }
 
-/** These headers forbid loading external resources and embedding the page in a frame. */
-const PAGE_HEADERS = {
-  'Content-Security-Policy': "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'; base-uri 'none'",
+/** These headers forbid external resources, every script but that of the status page, and embedding in a frame. */
+export const PAGE_HEADERS = {
+  'Content-Security-Policy':
+    `default-src 'none'; script-src 'sha256-${hash('sha256', STATUS_SCRIPT, 'base64')}'; connect-src 'self'; ` +
+    "style-src 'unsafe-inline'; frame-ancestors 'none'; base-uri 'none'",
   'Referrer-Policy': 'no-referrer',
 }
 
