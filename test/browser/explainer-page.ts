@@ -31,16 +31,19 @@ export const openExplainer = async (address: string, device = DESKTOP): Promise<
   return page
 }
 
+/** A page in Chromium or in Firefox. */
+type ReadablePage = Pick<BrowserPage, 'evaluate'>
+
 /** Evaluates an expression for every element that matches the selector. The expression refers to it as `node`. */
-export const readAll = (page: BrowserPage, selector: string, value = 'node.textContent'): Promise<unknown> =>
+export const readAll = (page: ReadablePage, selector: string, value = 'node.textContent'): Promise<unknown> =>
   page.evaluate(`[...document.querySelectorAll(${JSON.stringify(selector)})].map((node) => ${value})`)
 
 /** Like `expect(readAll(…))`, but waits until the assertion holds. */
-export const expectAll = (page: BrowserPage, selector: string, value?: string) =>
+export const expectAll = (page: ReadablePage, selector: string, value?: string) =>
   expect.poll(() => readAll(page, selector, value), POLL)
 
 /** Waits until an element matches the selector. */
-export const waitFor = (page: BrowserPage, selector: string): Promise<void> =>
+export const waitFor = (page: ReadablePage, selector: string): Promise<void> =>
   expectAll(page, selector, 'true').not.toHaveLength(0)
 
 /** Fast-forwards playback until an element matches the selector. The element must then stay on the page. */
@@ -60,11 +63,11 @@ export const boxOf = async (page: BrowserPage, selector: string): Promise<Box> =
 export const middleOf = ({ left, top, right, bottom }: Box): Point => ({ x: (left + right) / 2, y: (top + bottom) / 2 })
 
 /** Returns the position in the run. */
-export const positionOf = async (page: BrowserPage): Promise<number> =>
+export const positionOf = async (page: ReadablePage): Promise<number> =>
   Number(await page.evaluate('document.querySelector(".timeline input").dataset.position'))
 
 /** Waits until the address names the step at which the page is paused, and returns the address. */
-export const waitForAddress = async (page: BrowserPage): Promise<string> => {
+export const waitForAddress = async (page: ReadablePage): Promise<string> => {
   const state = `((address) => [address.get('at'), address.has('play'), address.has('details')])(new URLSearchParams(location.hash.slice(1)))`
   const showsDetails = await page.evaluate(`document.querySelector('.details') !== null`)
   await expect.poll(() => page.evaluate(state), POLL).toEqual([String(await positionOf(page)), false, showsDetails])

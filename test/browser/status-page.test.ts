@@ -8,10 +8,13 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { statusPage } from '../../src/admin/status-page.js'
+import { PAGE_HEADERS } from '../../src/shell/node/http/admin-server.js'
 import { view } from '../admin/view.js'
 import { findProgram } from '../groups/prerequisites.js'
 import { type BrowserPage, openPage } from '../support/browser.mjs'
+import { inFullRun } from '../support/campaign.js'
 import { makeEnsemble } from '../support/ensemble.js'
+import { openInFirefox } from '../support/firefox.js'
 import { get, withHttp } from '../support/http.js'
 import { mentioning } from '../support/messages.js'
 import { untilTrue } from '../support/wait.js'
@@ -60,6 +63,11 @@ const FRESHNESS = `({
   isReady: getComputedStyle(document.querySelector('header .good')).textDecorationLine === 'none',
 })`
 
+const UPDATED = 'Date.parse(document.querySelector("#updated time").dateTime)'
+
+/** This timeout only detects a hang. */
+const POLL = { timeout: 60_000 }
+
 const between = (low: number, high: number): unknown =>
   expect.toSatisfy((value: number) => low <= value && value <= high, `between ${low} and ${high}`)
 
@@ -69,6 +77,25 @@ const saveScreenshots = async (page: BrowserPage, name: string): Promise<void> =
     await page.show('light', width)
     await page.screenshot(join(screenshots, `status-${name}-${width}.png`))
   }
+}
+
+const openInChromium = async (address: string): Promise<BrowserPage> => {
+  const page = await openPage(CHROMIUM, address, { canNavigate: true })
+  onTestFinished(page.close)
+  return page
+}
+
+/** Serves the result of `next` with the headers of the admin server. For undefined, it closes the connection. */
+const servePage = async (next: () => string | undefined): Promise<string> => {
+  const server = createServer(({ url }, response) => {
+    const html = url === '/' ? next() : ''
+    if (html === undefined) response.destroy()
+    else response.writeHead(200, { ...PAGE_HEADERS, 'Content-Type': 'text/html' }).end(html)
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  // A TCP server's address is always an object.
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
 }
 
 describe('the status page', () => {
@@ -146,33 +173,38 @@ describe('the status page', () => {
     expect(await page.evaluate('document.querySelector("#leader").href')).toBe(addressOf(leader))
   })
 
-  it('shows when it was updated, marks itself as out of date, and keeps markup in a name as text', async () => {
-    const host = '<img src=x>'
-    const members = view.own.configuration.members.map((each) => ({ ...each, host }))
-    const html = statusPage(
-      { ...view, own: { ...view.own, configuration: { ...view.own.configuration, members } } },
-      [],
-      '/',
-    )
-    // Like a hung server, this one gives the browser no new page.
-    const server = createServer((_, response) => response.setHeader('Content-Type', 'text/html').end(html))
-    await once(server.listen(0, '127.0.0.1'), 'listening')
-    onTestFinished(() => void server.close())
-    // A TCP server's address is always an object.
-    const page = await openPage(CHROMIUM, `http://127.0.0.1:${(server.address() as AddressInfo).port}/`)
-    onTestFinished(page.close)
-    const atAge = (ms: number): Promise<unknown> =>
-      page.evaluate(
-        `document.getAnimations().forEach((each) => { each.pause(); each.currentTime = ${ms} }); ${FRESHNESS}`,
+  it.each([{ name: 'Firefox', open: openInFirefox }, ...inFullRun({ name: 'Chromium', open: openInChromium })])(
+    'marks itself as out of date until an update comes, which keeps the focus and shows markup as text, in $name',
+    async ({ open }) => {
+      let html: string | undefined = statusPage(view, [], '/commands')
+      let refused = 0
+      const page = await open(
+        await servePage(() => {
+          if (html === undefined) refused += 1
+          return html
+        }),
       )
-    expect(await page.evaluate('Date.parse(document.querySelector("#updated time").dateTime)')).toBe(view.now.wallMs)
-    expect(await atAge(14_000)).toEqual({ isMarked: false, isReady: true })
-    expect(await atAge(16_000)).toEqual({ isMarked: true, isReady: false })
-    expect(await page.evaluate(MIN_CONTRAST)).toBeGreaterThanOrEqual(4.5)
-    expect(await page.evaluate('[document.images.length, document.body.innerText]')).toEqual([
-      0,
-      expect.stringContaining(host),
-    ])
-    await saveScreenshots(page, 'stale')
-  })
+      html = undefined
+      const atAge = async (ms: number): Promise<unknown> => {
+        await page.evaluate(`document.getAnimations().forEach((each) => { each.pause(); each.currentTime = ${ms} })`)
+        return page.evaluate(FRESHNESS)
+      }
+      await page.evaluate('document.querySelector("footer a").focus()')
+      expect(await atAge(14_000)).toEqual({ isMarked: false, isReady: true })
+      expect(await atAge(16_000)).toEqual({ isMarked: true, isReady: false })
+      expect(await page.evaluate(MIN_CONTRAST)).toBeGreaterThanOrEqual(4.5)
+      await expect.poll(() => refused, POLL).toBeGreaterThan(0)
+      expect(await page.evaluate(UPDATED)).toBe(view.now.wallMs)
+
+      const host = '<img src=x>'
+      const members = view.own.configuration.members.map((each) => ({ ...each, host }))
+      const now = { ...view.now, wallMs: view.now.wallMs + 20_000 }
+      const own = { ...view.own, configuration: { ...view.own.configuration, members } }
+      html = statusPage({ ...view, now, own }, [], '/commands')
+      await expect.poll(() => page.evaluate(UPDATED), POLL).toBe(now.wallMs)
+      expect(await page.evaluate(FRESHNESS)).toEqual({ isMarked: false, isReady: true })
+      expect(await page.evaluate('[document.activeElement.pathname, document.images.length]')).toEqual(['/commands', 0])
+      expect(await page.evaluate('document.body.innerText')).toContain(host)
+    },
+  )
 })
