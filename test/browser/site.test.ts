@@ -67,6 +67,7 @@ it.each([
   ['DISC-4', 'spec/clauses/discovery.html#disc-4-'],
   ['replace a host', 'docs/runbook.html#replace-a-host'],
   ['restore a backup', 'docs/runbook.html#restore'],
+  ['status page', 'docs/monitoring.html#the-status-page'],
   ['renew a certificate', 'docs/runbook.html#renew'],
 ])('leads a search for "%s" first to %s', async (query, target) => {
   await page.evaluate('sessionStorage.clear()')
@@ -98,6 +99,54 @@ it('cuts off no table on a desktop', async () => {
   // Confirm that the check can fail.
   await page.evaluate(`document.querySelector('main td').style.minWidth = '900px'`)
   await expectAll('main table', `${hiddenPixels} > 0`).toContain(true)
+})
+
+it('has no page that is wider than a phone', async () => {
+  const pages = pagesWith('class="vp-doc')
+  expect(pages).toContain('docs/configuration.html')
+  await page.show('light', 360)
+  onTestFinished(() => page.show('light', 1280))
+  for (const path of [...pages, 'source/src/core/discovery.ts.html']) {
+    await page.goto(address + path)
+    expect(await page.evaluate('document.documentElement.scrollWidth'), path).toBe(360)
+  }
+})
+
+it.each([
+  ['docs/why-zab-is-safe.html', 'Safety.lean.html#L'],
+  ['docs/why-zab-is-safe.html#the-central-step', '/explain/'],
+  ['docs/one-change-of-leader.html', '/spec/clauses/'],
+  ['docs/runbook.html', 'runbook.html#restore'],
+])('returns to the same place in %s after a link to %s', async (path, target) => {
+  await page.goto('about:blank')
+  await visit(path)
+  await expectAll('.diagram:not(:has(svg))').toEqual([])
+  const link = `[...document.querySelectorAll('main a:not(.header-anchor)')].findLast(({ href }) => href.includes('${target}'))`
+  const place = await page.evaluate(`${link}.scrollIntoView({ block: 'center' }), ${link}.id = 'followed', scrollY`)
+  expect(place).toBeGreaterThan(1000)
+  await page.click('#followed')
+  await expectAll('html', 'location.href').toEqual([expect.stringContaining(target)])
+  await page.evaluate('history.back()')
+  // The page cannot respond while it is being replaced, and `poll` then asks again.
+  await expectAll('#app', '"__vue_app__" in node').toEqual([true])
+  await expectAll('.diagram:not(:has(svg))').toEqual([])
+  await expectAll('html', 'scrollY').toEqual([place])
+})
+
+it('shows a listing in the theme that the reader has chosen', async () => {
+  onTestFinished(async () => {
+    await page.evaluate('localStorage.clear()')
+    await page.show('light', 1280)
+  })
+  for (const system of ['light', 'dark'] as const) {
+    await page.evaluate('localStorage.clear()')
+    await page.show(system, 1280)
+    await visit('')
+    await page.click('.VPNavBarAppearance button')
+    await page.goto(`${address}source/src/core/discovery.ts.html`)
+    const hasLightText = 'parseInt(getComputedStyle(node).color.slice(4)) > 128'
+    await expectAll('#onLeaderInfo span', hasLightText).toEqual([system === 'light'])
+  }
 })
 
 it('renders diagrams in the light and the dark theme', async () => {

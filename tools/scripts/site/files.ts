@@ -54,7 +54,11 @@ export const urlOf = (file: string): string => {
 const STYLE = `:root { color-scheme: light dark; font: 16px/1.5 system-ui } h1 { font-size: 1.2rem } body { margin: 1rem }
 .line span { color: light-dark(var(--shiki-light), var(--shiki-dark)) } :target { background: #fc04; scroll-margin: 5rem }
 .line::before { counter-increment: n; content: counter(n); display: inline-block; width: 6ch; color: gray }
-code { counter-reset: n } .line a { text-underline-offset: .2em }`
+pre { overflow-x: auto } code { counter-reset: n } .line a { text-underline-offset: .2em }`
+
+/** Applies the theme that the reader has chosen with the switch of VitePress. Without one, the system's applies. */
+const FOLLOW_THEME = `const theme = localStorage.getItem('vitepress-theme-appearance')
+if (theme === 'dark' || theme === 'light') document.documentElement.style.colorScheme = theme`
 
 /** Returns a link for each clause and premise that a file cites. */
 const linksIn = (file: string, source: string, base: string): DecorationItem[] =>
@@ -94,7 +98,7 @@ export const writeSource = async (file: string, outDir: string, base: string): P
   const link = (child: string) => `<a href="${encodeURI(join(base, urlOf(child)))}">${escapeText(child)}</a>`
   const html = `<!doctype html><html lang="en"><meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escapeText(file)}</title><link rel="icon" href="data:,"><style>${STYLE}</style>
+<title>${escapeText(file)}</title><link rel="icon" href="data:,"><style>${STYLE}</style><script>${FOLLOW_THEME}</script>
 <h1><a href="${base}">Zab</a> / ${escapeText(file)}</h1>
 ${children?.map(link).join('<br>') ?? (await highlight(file, base))}`
   makeDirectorySync(dirname(to))

@@ -46,6 +46,8 @@ const renderLikeGitHub = ({ renderer: { rules } }: MarkdownRenderer): void => {
     tokens[index]?.info === 'mermaid'
       ? `<Diagram source="${encodeURIComponent(tokens[index].content)}" />`
       : (fence?.(tokens, index, options, env, self) ?? '')
+  // The theme styles only fenced code, so a long line of an indented block would widen the page.
+  rules.code_block = rules.fence
   // Vue drops a newline between two inline elements, which would join words.
   rules.softbreak = () => ' '
   // Without v-pre, Vue evaluates {{ }} in inline code.

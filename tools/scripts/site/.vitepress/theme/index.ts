@@ -3,7 +3,8 @@ import mermaidUrl from '@mermaid-js/tiny/dist/mermaid.tiny.js?url'
 import type { Theme } from 'vitepress'
 import { useData } from 'vitepress'
 import DefaultTheme from 'vitepress/theme'
-import { defineComponent, h, ref, watchPostEffect } from 'vue'
+import { defineComponent, h, onMounted, ref, watchPostEffect } from 'vue'
+import { keepPlace } from './keep-place.js'
 import './style.css'
 
 /** The prebuilt bundle is a classic script that defines this global. */
@@ -44,5 +45,6 @@ const Diagram = defineComponent(
 
 export default {
   extends: DefaultTheme,
+  setup: () => onMounted(keepPlace),
   enhanceApp: ({ app }) => void app.component('Diagram', Diagram),
 } satisfies Theme
