@@ -9,17 +9,19 @@ export interface Keys {
   readonly ' ': () => void
 }
 
+/** Selects the elements that handle all these keys themselves. A listing scrolls. */
+const TAKES_ALL_KEYS = 'dialog, pre'
 /** Selects the elements that handle Home, End or the space bar themselves. */
 const TAKES_OTHER_KEYS = 'input[type=radio], button, select, summary'
 
-/** Registers the shortcuts. The arrow keys step wherever the focus is, unless a dialog covers the page. */
+/** Registers the shortcuts. The arrow keys step wherever the focus is, except in a dialog or a listing. */
 export const useKeys = (keys: Keys): void => {
   useLayoutEffect(() => {
     const actions = new Map<string, () => void>(Object.entries(keys))
     const onKey = (event: KeyboardEvent): void => {
       const action = actions.get(event.key)
       if (action === undefined || event.ctrlKey || event.metaKey || event.altKey) return
-      const excluded = event.key.startsWith('Arrow') ? 'dialog' : `dialog, ${TAKES_OTHER_KEYS}`
+      const excluded = event.key.startsWith('Arrow') ? TAKES_ALL_KEYS : `${TAKES_ALL_KEYS}, ${TAKES_OTHER_KEYS}`
       if (event.target instanceof Element && event.target.closest(excluded) !== null) return
       event.preventDefault()
       action()

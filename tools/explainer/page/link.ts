@@ -5,7 +5,8 @@
  * - `run`: a replay token. It is replayed to its end and checked, unless `live` marks a run that continues.
  * - `changed`: with both of them, the step up to which the preset's narration still applies.
  * - `at`: the number of the step. The page opens paused there, unless the fragment has `play`.
- * - `waiting`: the server of a write that waits for a leader, once for each such write.
+ * - `write`: the number, the server and the step of a write of the user, such as `1-3-65`, once for each write.
+ * - `waiting`: in links of release 0.2.0, the server of a write that the client has not sent yet.
  * - `details`, `why` and `speed`: the detailed view, the answer to the caption's question, and the playback speed.
  * - `report`: in a report, the checksum of its token. The file may have been written again since the link was made.
  */
@@ -22,6 +23,8 @@ import { scriptUpTo } from '../stage/narration.js'
 import { SPEEDS } from '../stage/pacing.js'
 import type { Player } from '../stage/player.js'
 import { momentsOf, openPreset, playerOf, seek } from '../stage/player.js'
+import type { UserWrite } from '../stage/user-writes.js'
+import { addUserWrite } from '../stage/user-writes.js'
 import { packInBrowser, unpackInBrowser } from '../token.js'
 
 /** Everything that an address restores. */
@@ -73,19 +76,34 @@ export const openLink = async (hash: string): Promise<Opened> => {
   if (isLeft(opened)) return openOrFirst(opened)
   const at = parameters.get('at')
   const [isPlaying, showsAnswer] = [parameters.has('play'), parameters.has('why')]
-  const ids = opened.right.run.frames[0]?.servers.map(({ id }) => id) ?? []
-  const waiting = parameters
-    .getAll('waiting')
-    .map(Number)
-    .filter((id) => ids.includes(id))
+  const userWrites = userWritesIn(parameters, seek(opened.right, Number(at)))
   return {
     player:
       at === null
         ? opened.right
-        : { ...seek(opened.right, Number(at)), waiting, isPlaying, showsAnswer: showsAnswer && !isPlaying },
+        : { ...seek(opened.right, Number(at)), userWrites, isPlaying, showsAnswer: showsAnswer && !isPlaying },
     showsDetails: parameters.has('details'),
     speed: SPEEDS.find((speed) => String(speed) === parameters.get('speed')) ?? DEFAULT_VIEW.speed,
   }
+}
+
+/** Returns the writes of the user that a link names. It ignores those that do not fit the run. */
+const userWritesIn = (parameters: URLSearchParams, { run, position }: Player): readonly UserWrite[] => {
+  const { servers = [], writes = [] } = run.frames.at(-1) ?? {}
+  const named = parameters
+    .getAll('write')
+    .filter((text) => /^\d{1,6}-\d{1,6}-\d{1,6}$/.test(text))
+    .map((text): UserWrite => {
+      const [number = 0, server = 0, askedAt = 0] = text.split('-').map(Number)
+      return { number, server, askedAt }
+    })
+  return parameters
+    .getAll('waiting')
+    .reduce<readonly UserWrite[]>(
+      (all, server) => addUserWrite(all, writes, { server: Number(server), askedAt: position }),
+      named,
+    )
+    .filter(({ server, askedAt }) => servers.some(({ id }) => id === server) && askedAt < run.frames.length)
 }
 
 /** Opens a preset, a token, or a preset that the user has changed. */
@@ -156,7 +174,7 @@ export const linkTo = async ({ player, showsDetails, speed, reportId }: Screen):
     ...(preset === undefined ? [] : [`scenario=${preset.id}`]),
     `at=${position}`,
     ...Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [name] : [])),
-    ...player.waiting.map((server) => `waiting=${server}`),
+    ...player.userWrites.map(({ number, server, askedAt }) => `write=${number}-${server}-${askedAt}`),
     ...(speed === DEFAULT_VIEW.speed ? [] : [`speed=${speed}`]),
     ...(preset === undefined || script.changedAt === undefined ? [] : [`changed=${script.changedAt}`]),
     ...(reportId === undefined ? [] : [`report=${reportId}`]),

@@ -10,7 +10,7 @@ const INTERVAL_MS = 350
 /** Writes each new screen into the address. Of the screens that change within one interval, it writes the last. */
 export const useAddress = (screen: Screen): void => {
   const writer = useRef({ latest: screen, isStale: false, isBusy: false }).current
-  const { run, position, isPlaying, showsAnswer } = screen.player
+  const { run, position, isPlaying, showsAnswer, userWrites } = screen.player
   const write = async (): Promise<void> => {
     writer.isBusy = true
     while (writer.isStale) {
@@ -26,5 +26,5 @@ export const useAddress = (screen: Screen): void => {
   useLayoutEffect(() => {
     Object.assign(writer, { latest: screen, isStale: true })
     if (!writer.isBusy) void write()
-  }, [run, lastOf(run), position, isPlaying, showsAnswer, screen.showsDetails, screen.speed])
+  }, [run, lastOf(run), position, isPlaying, showsAnswer, userWrites, screen.showsDetails, screen.speed])
 }

@@ -2,10 +2,9 @@
 import type { ServerId } from '../../../src/core/configuration.js'
 import type { ClientWrite } from '../run/frame.js'
 import type { ServerView } from '../run/view.js'
-import { describeFate, explainDrop, nameWrite } from '../stage/describe-writes.js'
-import type { Fate } from '../stage/fates.js'
-import { SENT } from '../stage/fates.js'
-import type { Moment } from '../stage/narration.js'
+import { describeFate, explainFate } from '../stage/describe-writes.js'
+import type { WriteRow } from '../stage/write-list.js'
+import { isGone } from '../stage/write-list.js'
 import { Collapsible } from './collapsible.js'
 
 interface ButtonsProperties {
@@ -37,32 +36,34 @@ const OUTCOMES: Readonly<Record<ClientWrite['outcome'], string>> = {
 }
 
 interface ListProperties {
-  readonly moment: Moment
+  readonly rows: readonly WriteRow[]
   /** The text of the caption on the page, which the list does not repeat. */
   readonly told?: string | undefined
 }
 
-/** Renders the writes, newest first. Those that are dropped or lost come before all others, so that they stay in view. */
-export const Writes = ({ moment: { view, fates }, told = '' }: ListProperties) => {
-  const rows = view.writes.map((write) => ({ write, fate: fates[write.id] ?? SENT })).toReversed()
-  const isGone = ({ write, fate }: (typeof rows)[number]): boolean => 'successor' in fate || write.outcome === 'lost'
-  return rows.length === 0 ? null : (
+/** Renders the writes. Each write of the user has its reason, and so has any other that is gone. */
+export const Writes = ({ rows, told = '' }: ListProperties) =>
+  rows.length === 0 ? null : (
     <section class="writes" aria-label="Writes" tabIndex={0}>
       <ul>
-        {[...rows.filter(isGone), ...rows.filter((row) => !isGone(row))].map(({ write, fate }, index) => (
-          <li key={write.id} class={write.outcome} data-fate={fate.kind}>
-            <b>{nameWrite(write)}</b> sent to server {write.server}; {OUTCOMES[write.outcome]}
-            <span class="fate">{describeFate(fate)}</span>
-            <Reason fate={fate} told={told} isOpen={index === 0} />
-          </li>
+        {rows.map((row, index) => (
+          <Row key={row.key} row={row} told={told} isFirst={index === 0} />
         ))}
       </ul>
     </section>
   )
-}
 
-const Reason = ({ fate, told, isOpen }: { readonly fate: Fate; readonly told: string; readonly isOpen: boolean }) => {
-  if (!('successor' in fate) || told.includes(explainDrop(fate))) return null
-  const reason = <p class="reason">{explainDrop(fate)}</p>
-  return isOpen ? reason : <Collapsible summary="Why?">{() => reason}</Collapsible>
+const Row = ({ row, told, isFirst }: { readonly row: WriteRow; readonly told: string; readonly isFirst: boolean }) => {
+  const { number, name, server, outcome, fate } = row
+  const isUsers = number !== undefined
+  const text = isUsers || isGone(row) ? explainFate(fate, server) : ''
+  const reason = told.includes(text) ? null : <p class="reason">{text}</p>
+  return (
+    <li class={outcome} data-fate={fate.kind} data-yours={number}>
+      <b>{isUsers ? `Your write ${name}` : name}</b> to server {server}
+      {outcome === undefined ? '' : `; ${OUTCOMES[outcome]}`}
+      <span class="fate">{describeFate(fate)}</span>
+      {reason === null || isUsers || isFirst ? reason : <Collapsible summary="Why?">{() => reason}</Collapsible>}
+    </li>
+  )
 }

@@ -107,15 +107,25 @@ const makeWriteTracker = (tracked: TrackedWrite[], ledger: Ledger): WriteTracker
       const { client, server, sent } = request
       const what = describeWrite(sent.request)
       if (what === undefined) continue
-      const write = { id: tracked.length, client, server, what, proposal: undefined, outcome: 'pending' } as const
+      const write = {
+        id: tracked.length,
+        client,
+        server,
+        what,
+        proposal: undefined,
+        isMissing: false,
+        outcome: 'pending',
+      } as const
       tracked.push({ ...request, key: requestKey(sent.session, sent.xid), write })
     }
     const candidates = ledger.leaderCount() === leaderCount ? [...open, ...tracked.slice(writes.length)] : tracked
     leaderCount = ledger.leaderCount()
     const updated = candidates.flatMap((each) => {
-      const [proposal, outcome] = [ledger.proposalOf(each.key), outcomeOf(each, ledger)]
-      if (proposal !== each.write.proposal || outcome !== each.write.outcome)
-        each.write = { ...each.write, proposal, outcome }
+      const proposal = ledger.proposalOf(each.key)
+      const isMissing = proposal !== undefined && ledger.isMissing(proposal)
+      const outcome = outcomeOf(each, isMissing)
+      if (proposal !== each.write.proposal || isMissing !== each.write.isMissing || outcome !== each.write.outcome)
+        each.write = { ...each.write, proposal, isMissing, outcome }
       return each.write === writes[each.write.id] ? [] : [each.write]
     })
     // A leader may still propose a write after the client has lost its connection.
@@ -129,12 +139,11 @@ const makeWriteTracker = (tracked: TrackedWrite[], ledger: Ledger): WriteTracker
 }
 
 /** Returns the current outcome of a write. */
-const outcomeOf = ({ sent: { outcome }, key, isPending }: TrackedWrite, ledger: Ledger): ClientWrite['outcome'] => {
+const outcomeOf = ({ sent: { outcome }, isPending }: TrackedWrite, isMissing: boolean): ClientWrite['outcome'] => {
   if (outcome.kind !== 'ok') return isPending() ? 'pending' : 'unknown'
   // A failed multi reports its errors per operation.
   if ([outcome.result, ...(outcome.result.results ?? [])].some(({ error }) => error !== 'OK')) return 'failed'
-  const proposal = ledger.proposalOf(key)
-  return proposal !== undefined && ledger.isMissing(proposal) ? 'lost' : 'acknowledged'
+  return isMissing ? 'lost' : 'acknowledged'
 }
 
 /** Returns the operation and the path of a write, or undefined for any other request. */

@@ -1,6 +1,7 @@
 /** Records what no single server knows: which transactions were proposed and committed, and which were lost. */
 import { requestKey } from '../../../model/consistency/history/history.js'
 import { isSameValue } from '../../../simulation/world/equality.js'
+import type { History } from '../../../src/core/history.js'
 import * as Histories from '../../../src/core/history.js'
 import type { Entry } from '../../../src/core/message.js'
 import * as Sequences from '../../../src/core/sequence.js'
@@ -45,7 +46,7 @@ export const makeLedger = (): Ledger => {
     record: ({ server: id, before: { peer: before }, result: { server: state } }) => {
       const { history, service } = state.peer
       if (before.service.kind !== 'Leader' && service.kind !== 'Leader') return
-      const appended = Histories.between(history, Histories.lastZxid(before.history), Histories.lastZxid(history))
+      const appended = appendedTo(before.history, history)
       for (const entry of appended) addProposal({ ...entry, leader: id })
       // Only an established leader commits. The step may have evicted the entries, so they come from the old history.
       const end = Histories.committedZxid(history)
@@ -61,6 +62,13 @@ export const makeLedger = (): Ledger => {
     leaderCount: () => leaderCount,
     isMissing: (entry) => leader !== undefined && !hasEntry(leader.state, entry, deletions),
   }
+}
+
+/** Returns the entries that a step has added. With an injected bug, the last one may repeat the zxid before it. */
+const appendedTo = (before: History<Transaction>, after: History<Transaction>): readonly Entry<Transaction>[] => {
+  const added = Histories.between(after, Histories.lastZxid(before), Histories.lastZxid(after))
+  const last = Sequences.last(after.entries)
+  return added.length > 0 || last === undefined || last === Sequences.last(before.entries) ? added : [last]
 }
 
 interface Commits {

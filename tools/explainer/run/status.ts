@@ -33,16 +33,20 @@ export const statusOf = ({ isUp, state }: ServerFrame, frame: Surroundings): Ser
   }
 }
 
-/** Returns whether a quorum is running, is reachable in both directions, and has promised no newer epoch. */
-export const hasQuorum = (
-  { self, acceptedEpoch, configuration }: Peer<unknown>,
-  { servers, cuts }: Surroundings,
-): boolean => {
+/** Returns whether a quorum is running, and is reachable in both directions. */
+export const canReachQuorum = ({ self, configuration }: Peer<unknown>, { servers, cuts }: Surroundings): boolean => {
   const isCut = (from: ServerId, to: ServerId): boolean =>
     cuts.some((cut) => cut.port === 'quorum' && cut.from === from && cut.to === to)
-  const supporters = servers
-    .filter(({ isUp, isPaused, state }) => isUp && !isPaused && (state?.peer.acceptedEpoch ?? 0) <= acceptedEpoch)
+  const reachable = servers
+    .filter(({ isUp, isPaused }) => isUp && !isPaused)
     .map(({ id }) => id)
     .filter((id) => id === self || (!isCut(self, id) && !isCut(id, self)))
-  return isQuorum(configuration.committed.quorums, (id) => supporters.includes(id))
+  return isQuorum(configuration.committed.quorums, (id) => reachable.includes(id))
 }
+
+/** Returns whether the peer can reach a quorum that has promised no newer epoch. */
+export const hasQuorum = (peer: Peer<unknown>, { servers, cuts }: Surroundings): boolean =>
+  canReachQuorum(peer, {
+    servers: servers.filter(({ state }) => (state?.peer.acceptedEpoch ?? 0) <= peer.acceptedEpoch),
+    cuts,
+  })

@@ -14,6 +14,7 @@ import type { ProtocolEvent, SyncStarted } from './events.js'
 import { isIsolated, isRunning } from './faults.js'
 import type { Overlap } from './quorums.js'
 import { compareWithCandidate } from './quorums.js'
+import { isUsers } from './user-paths.js'
 
 export interface Caption {
   /** One short sentence. */
@@ -61,6 +62,15 @@ export const steadyCaption = (view: View): Caption | undefined => {
       'When a majority has reported the write on disk, the leader commits it, and the client gets a ✓.',
   }
 }
+
+/** Invites a write to a leader that is isolated, and still takes one. */
+export const withInvitation = (isolated: Caption, leader: ServerId): Caption => ({
+  ...isolated,
+  prompt: `Send a write to server ${leader}.`,
+  detail:
+    'It has not noticed yet, so it still takes writes until a timeout expires. Can it commit them? ' +
+    `The run continues when you send one with the button “${leader}” below, or press Play.`,
+})
 
 /** Describes an ensemble that makes no progress until the user acts. */
 export const STALLED: Caption = {
@@ -180,9 +190,10 @@ const readCaption = (read: ClientRead): Caption => {
 
 const droppedCaption = ({ writes, fate }: Extract<ProtocolEvent, { readonly kind: 'Dropped' }>): Caption => {
   const isOne = writes.length === 1
+  const names = listWrites(writes.map(nameWrite))
   const reason = explainDrop(fate)
   return {
-    headline: `${capitalize(listWrites(writes.map(nameWrite)))} ${isOne ? 'is' : 'are'} dropped.`,
+    headline: `${writes.some(isUsers) ? `Your ${names}` : capitalize(names)} ${isOne ? 'is' : 'are'} dropped.`,
     detail: writes.every(({ outcome }) => outcome === 'pending' || outcome === 'unknown')
       ? `${reason} The client never got a ✓ for ${isOne ? 'it' : 'any of them'}.`
       : reason,

@@ -10,6 +10,7 @@ import type { ServerView, View } from '../run/view.js'
 import type { Fate, Superseded } from './fates.js'
 import type { Promiser } from './quorums.js'
 import { promisersOf } from './quorums.js'
+import { isUsers } from './user-paths.js'
 
 /** A leader starts to synchronize a learner. `zxid` is the one in its first message. */
 export interface SyncStarted {
@@ -18,6 +19,8 @@ export interface SyncStarted {
   readonly learner: ServerId
   readonly mode: 'DIFF' | 'TRUNC' | 'SNAP'
   readonly zxid: Zxid
+  /** The zxids of the transactions that the leader sends to the learner in the same step. */
+  readonly proposed: readonly Zxid[]
 }
 
 /** `server` is the state before the change. */
@@ -64,9 +67,10 @@ export const eventsOf = (before: View, frame: Frame, after: View): readonly Prot
   ...after.servers.flatMap((server, index) => changesOfProcess(before.servers[index] ?? server, server, frame)),
 ]
 
-/** Returns one event if any write has been dropped between two lists of fates. */
+/** Returns one event if any write has been dropped between two lists of fates. The user's writes displace the others. */
 export const dropsIn = (before: readonly Fate[], after: readonly Fate[], view: View): readonly ProtocolEvent[] => {
-  const writes = view.writes.filter(({ id }) => after[id]?.kind === 'dropped' && before[id]?.kind !== 'dropped')
+  const dropped = view.writes.filter(({ id }) => after[id]?.kind === 'dropped' && before[id]?.kind !== 'dropped')
+  const writes = dropped.some(isUsers) ? dropped.filter(isUsers) : dropped
   const fate = after[writes.at(-1)?.id ?? -1]
   return fate?.kind === 'dropped' ? [{ kind: 'Dropped', writes, fate }] : []
 }
@@ -132,12 +136,26 @@ const promiseIn = (frame: Frame, { server: candidate, before, result }: HandledE
   return [{ kind: 'Promised', candidate, epoch: role.phase.epoch, promisers: promisersOf(frame, candidate, role) }]
 }
 
+const proposedTo = (learner: ServerId, effects: HandledEvent['result']['effects']): readonly Zxid[] =>
+  effects.flatMap((effect) =>
+    effect.kind === 'Send' && effect.to === learner && 'entry' in effect.packet ? [effect.packet.entry.zxid] : [],
+  )
+
 /** Returns one event per DIFF, TRUNC or SNAP that this step sends. */
 const syncsIn = ({ server: leader, result }: HandledEvent): readonly ProtocolEvent[] =>
   result.effects.flatMap((effect): readonly ProtocolEvent[] => {
     if (effect.kind !== 'Send') return []
     const { packet, to: learner } = effect
     return packet.type === 'DIFF' || packet.type === 'TRUNC' || packet.type === 'SNAP'
-      ? [{ kind: 'SyncStarted', leader, learner, mode: packet.type, zxid: packet.zxid }]
+      ? [
+          {
+            kind: 'SyncStarted',
+            leader,
+            learner,
+            mode: packet.type,
+            zxid: packet.zxid,
+            proposed: proposedTo(learner, result.effects),
+          },
+        ]
       : []
   })

@@ -1,18 +1,56 @@
-/** Turns the first violation of a run into a caption. The details have the checker's whole message. */
-import type { Finding } from '../run/frame.js'
+/** Turns the first violation of a run, and each loss of writes, into a caption. The details have the checker's message. */
+import * as Zxids from '../../../src/core/zxid.js'
+import type { ClientWrite, Finding } from '../run/frame.js'
 import type { View } from '../run/view.js'
 import { verdictOf } from '../run/view.js'
 import { showServers } from '../run/vocabulary.js'
 import type { Caption } from './captions.js'
+import { listAcknowledged } from './describe-writes.js'
+import type { ProtocolEvent, SyncStarted } from './events.js'
 
-/** Returns a caption if `view` has the first violation of its run. */
-export const violationCaption = (before: View | undefined, view: View): Caption | undefined => {
-  const verdict = verdictOf(view)
-  if (verdict.kind === 'holds' || (before !== undefined && verdictOf(before).kind === 'violated')) return undefined
-  const [finding] = view.findings
-  const text =
-    finding === undefined ? { headline: verdict.summary, detail: `${view.title}.` } : describeFinding(finding)
-  return { ...text, chapter: 'violation', isViolation: true }
+/** Returns a caption if `view` has the first violation of its run, or if acknowledged writes are lost in it. */
+export const violationCaption = (
+  before: View | undefined,
+  view: View,
+  events: readonly ProtocolEvent[],
+): Caption | undefined => {
+  const isFirst = verdictOf(view).kind === 'violated' && (before === undefined || verdictOf(before).kind === 'holds')
+  const finding = isFirst ? view.findings.at(-1) : undefined
+  const text = finding === undefined ? describeLoss(before, view) : withSkipped(describeFinding(finding), view, events)
+  return text && { ...text, chapter: isFirst ? 'violation' : 'loss', isViolation: true }
+}
+
+/** Names the writes that the client has a ✓ for, and that the leader turns out to lack in this step. */
+const describeLoss = (before: View | undefined, { writes, servers }: View): Caption | undefined => {
+  const lost = writes.filter(({ id, outcome }) => outcome === 'lost' && before?.writes[id]?.outcome !== 'lost')
+  if (lost.length === 0) return undefined
+  const leader = servers.find(({ status }) => status === 'leader')
+  return {
+    headline: `Violation: the leader${leader === undefined ? '' : `, server ${leader.id},`} lacks ${listAcknowledged(lost)}.`,
+    detail: 'Every later leader must have each write for which a client got a ✓.',
+  }
+}
+
+/** If the violating step is a synchronization that skips acknowledged writes, puts these into the headline. */
+const withSkipped = (caption: Caption, view: View, events: readonly ProtocolEvent[]): Caption => {
+  const sync = events.find((event) => event.kind === 'SyncStarted')
+  const skipped = sync === undefined ? [] : skippedBy(sync, view)
+  if (sync === undefined || skipped.length === 0) return caption
+  return {
+    ...caption,
+    headline: `Violation: server ${sync.leader} synchronizes server ${sync.learner} without ${listAcknowledged(skipped)}.`,
+    detail: `${caption.headline.replace('Violation:', 'Instead,')} ${caption.detail}`,
+  }
+}
+
+/** Returns the acknowledged writes that lie between the end of the learner's log and a transaction that it is sent. */
+const skippedBy = ({ learner, mode, proposed }: SyncStarted, { writes, logs }: View): readonly ClientWrite[] => {
+  const last = [...(logs.rows.get(learner)?.values() ?? [])].at(-1)?.at ?? Zxids.ZERO
+  return writes.filter(({ outcome, proposal }) => {
+    if (mode === 'SNAP' || outcome !== 'acknowledged' || proposal === undefined) return false
+    const next = proposed.find((zxid) => !Zxids.isBefore(zxid, proposal.zxid))
+    return Zxids.isAfter(proposal.zxid, last) && next !== undefined && !Zxids.equals(next, proposal.zxid)
+  })
 }
 
 /** A longer headline does not fit a phone. */

@@ -6,6 +6,8 @@ import { changeOfLeader, opening } from '../../../../tools/explainer/run/failove
 import { bugPresets } from '../../../../tools/explainer/run/scenarios.js'
 import type { Player } from '../../../../tools/explainer/stage/player.js'
 import * as Players from '../../../../tools/explainer/stage/player.js'
+import { sendWrite } from '../../../../tools/explainer/stage/send-write.js'
+import { writeRowsOf } from '../../../../tools/explainer/stage/write-list.js'
 import { unwrap } from '../run/runs.js'
 
 const summaryOf = (player: Player) => ({
@@ -47,8 +49,19 @@ describe('a link', () => {
     return expect(reopen(player).then(summaryOf)).resolves.toEqual(summaryOf(player))
   })
 
-  it('restores the writes that wait for a leader', async () => {
-    expect((await reopen({ ...unwrap(Players.openPreset(opening)), waiting: [2, 1] })).waiting).toEqual([2, 1])
+  it('restores the writes of the user that are sent, waiting and given up', async () => {
+    const crashed = Players.act(unwrap(Players.openPreset(opening)), [{ kind: 'crash', server: 1 }])
+    const sent = Players.act(sendWrite(sendWrite(crashed, 3), 1), [{ kind: 'isolate', server: 3 }])
+    const player = sendWrite(Players.act(sent, [{ kind: 'restart', server: 1 }]), 2)
+    const rows = writeRowsOf(await reopen(player))
+    expect(rows.map(({ fate }) => fate.kind)).toEqual(['waiting', 'unproposed', 'sent'])
+    expect(rows).toEqual(writeRowsOf(player))
+  })
+
+  it('of release 0.2.0 keeps its waiting writes, and ignores a write that does not fit the run', async () => {
+    const writes = 'waiting=2&waiting=9&waiting=1&write=x&write=0-1-999'
+    const { player } = await openLink(`#run=${packToken(opening.scenario)}&at=40&live&${writes}`)
+    expect(player.userWrites).toMatchObject([2, 1].map((server) => ({ server, askedAt: 40 })))
   })
 
   it('restores the view, the speed and an answer', async () => {

@@ -1,15 +1,18 @@
-/** Tests that the explainer sends a write where the user wants it, and names each dropped write and each stale read. */
+/** Tests that the explainer gives each write its true fate, and names each dropped write and each stale read. */
 import { readFileSync } from 'node:fs'
-import { isLeft } from 'fp-ts/lib/Either.js'
 import { describe, expect, it } from 'vitest'
+import { isSameValue } from '../../../../simulation/world/equality.js'
 import { parseScenario } from '../../../../simulation/world/scenario/scenario.js'
+import * as Sequences from '../../../../src/core/sequence.js'
+import * as Zxids from '../../../../src/core/zxid.js'
+import * as Trees from '../../../../src/service/tree.js'
 import { opening } from '../../../../tools/explainer/run/failover.js'
+import type { ClientWrite, Frame } from '../../../../tools/explainer/run/frame.js'
 import { play } from '../../../../tools/explainer/run/play.js'
 import { boot, connect, heal, isolate, wait, write } from '../../../../tools/explainer/run/presets/script.js'
+import { allPresets, apachePresets } from '../../../../tools/explainer/run/scenarios.js'
 import { NO_SCRIPT, narrate } from '../../../../tools/explainer/stage/narration.js'
-import type { Player } from '../../../../tools/explainer/stage/player.js'
-import { act, momentsOf, openPreset, tick, undo } from '../../../../tools/explainer/stage/player.js'
-import { sendWaiting, sendWrite } from '../../../../tools/explainer/stage/send-write.js'
+import { momentsOf, openPreset } from '../../../../tools/explainer/stage/player.js'
 import { unwrap } from '../run/runs.js'
 
 describe('a write of an isolated leader', () => {
@@ -43,53 +46,55 @@ describe('a write of an isolated leader', () => {
   })
 })
 
-describe("the user's write", () => {
-  const start = (): Player => unwrap(openPreset(opening))
+/** Returns the servers whose own history has the write as an entry. A crashed server has only what is on its disk. */
+const holdersOf = ({ servers }: Frame, { proposal }: ClientWrite): readonly number[] =>
+  servers
+    .filter(({ state, isUp, disk }) =>
+      Sequences.toArray(state?.peer.history.entries ?? Sequences.empty()).some(
+        ({ zxid, transaction }) =>
+          isSameValue([zxid, transaction], [proposal?.zxid, proposal?.transaction]) &&
+          (isUp || !Zxids.isAfter(zxid, disk.durableZxid)),
+      ),
+    )
+    .map(({ id }) => id)
 
-  it.each([1, 2, 3])('goes to server %i', (server) => {
-    const sent = sendWrite(start(), server)
-    if (isLeft(sent)) expect.fail(sent.left.reason)
-    expect(momentsOf(sent.right)[sent.right.position]?.view.writes).toMatchObject([{ server, outcome: 'pending' }])
-  })
+/** Returns whether the last leader has a create in its log, or its node in the tree. */
+const isAtLeader = (frame: Frame, write: ClientWrite): boolean => {
+  const leader = frame.servers.find(({ id }) => id === frame.leader?.id)
+  const node = leader?.state && Trees.find(leader.state.database.tree, write.what.replace('create ', ''))
+  return holdersOf(frame, write).includes(leader?.id ?? 0) || isSameValue(node?.stat.czxid, write.proposal?.zxid)
+}
 
-  it('reaches an isolated leader while playback moves towards the timeouts', () => {
-    const isolated = tick(act(start(), [{ kind: 'move', client: 0, server: 1 }, wait(200), isolate(3)]), 1000)
-    const sent = sendWrite(isolated, 3)
-    if (isLeft(sent)) expect.fail(sent.left.reason)
-    const [before, after] = [isolated, sent.right].map((player) => momentsOf(player)[player.position]?.view)
-    expect(after?.writes).toMatchObject([{ server: 3 }])
-    expect(after?.atMs).toBeLessThan((before?.atMs ?? 0) + 300)
-  })
-
-  it.each([
-    { state: 'is down', fault: { kind: 'crash', server: 1 } },
-    { state: 'is frozen', fault: { kind: 'pause', server: 1, ms: 10_000 } },
-  ] as const)('goes nowhere, and changes nothing, if its server $state', ({ fault }) => {
-    const player = act(start(), [fault])
-    const titles = momentsOf(player).map(({ view }) => view.title)
-    const sent = sendWrite(player, 1)
-    if (!isLeft(sent)) expect.fail('the write was sent')
-    expect(momentsOf(sent.left.player).map(({ view }) => view.title)).toEqual(titles)
-    expect(sent.left.player).toMatchObject({ position: player.position, isPlaying: true, undoable: player.undoable })
-  })
-
-  it.each([1, 2])('waits for the election, and then commits, if server %i cannot reach its leader', (server) => {
-    const isolated = act(start(), [isolate(3)])
-    const refused = sendWrite(isolated, server)
-    if (!isLeft(refused)) expect.fail('the write was sent')
-    let { player } = refused.left
-    expect(player).toMatchObject({ position: isolated.position, waiting: [server] })
-    expect(undo(player)).toMatchObject({ position: isolated.position, waiting: [] })
-    for (let ticks = 0; ticks < 1000 && player.waiting.length > 0; ticks += 1) {
-      player = tick(player, 100)
-      const sent = sendWaiting(player)
-      if (sent !== undefined) player = isLeft(sent) ? expect.fail(sent.left.reason) : sent.right
+describe.each(allPresets)('in the scenario $id', (preset) => {
+  it('each write ends with the fate that the logs show, and no prediction or drop is revoked', () => {
+    const player = unwrap(openPreset(preset))
+    const [moments, last] = [momentsOf(player), player.run.frames.at(-1) ?? expect.fail('no frame')]
+    for (const write of last.writes) {
+      const fate = moments.at(-1)?.fates[write.id]
+      const [holders, hasLeader] = [holdersOf(last, write), isAtLeader(last, write)]
+      if (fate?.kind === 'committed') expect(hasLeader).toBe(true)
+      else if (fate?.kind === 'lost') expect(hasLeader).toBe(false)
+      else if (fate?.kind === 'stray') expect(holders).toEqual(fate.heldBy)
+      else expect([fate?.kind, holders, hasLeader]).toEqual(['dropped', [], false])
+      if (write.outcome === 'acknowledged') expect(fate?.kind).toBe('committed')
+      if (write.outcome === 'lost') expect(fate?.kind).toBe('lost')
+      const kinds = moments.map(({ fates }) => fates[write.id]?.kind)
+      if (kinds.includes('doomed') || kinds.includes('dropped'))
+        expect(new Set(kinds.slice(kinds.indexOf('dropped')))).toEqual(new Set(['dropped']))
     }
-    const last = momentsOf(act(player, [wait(100)])).at(-1)
-    expect(last?.view.writes.filter(({ what }) => what.includes('/yours'))).toMatchObject([
-      { server, outcome: 'acknowledged', proposal: { leader: 2 } },
-    ])
   })
+})
+
+it('names the 50 writes of lost-writes when a synchronization skips them, and when a leader lacks them', () => {
+  const captions = apachePresets
+    .filter(({ id }) => id === 'lost-writes')
+    .flatMap((preset) => momentsOf(unwrap(openPreset(preset))))
+    .flatMap(({ caption }) => (caption?.isViolation === true && caption.chapter !== 'outcome' ? [caption] : []))
+  const headline: unknown = expect.stringMatching(/\b50\b.*\b2:1\b.*\b2:50\b/)
+  expect(captions).toMatchObject([
+    { chapter: 'violation', headline },
+    { chapter: 'loss', headline },
+  ])
 })
 
 it('narrates the stale read of the example, and the read after the sync', () => {

@@ -117,6 +117,8 @@ const expectTrueFates = (run: InteractiveRun): void => {
     const kinds = moments.map(({ fates }) => fates[write.id]?.kind)
     const fate = moments.at(-1)?.fates[write.id]
     if (write.outcome === 'acknowledged') expect(fate?.kind).toBe('committed')
+    expect(kinds).not.toContain('lost')
+    if (kinds.includes('unproposed')) expect(write.proposal).toBeUndefined()
     if (fate?.kind === 'committed') {
       expect([kinds.includes('doomed'), kinds.includes('dropped')]).toEqual([false, false])
       expect(kinds.indexOf('committed')).toBe(fate.committedAt)
