@@ -67,14 +67,17 @@ it.each([DESKTOP, ...inFullRun(PHONE)])(
   'names the write that an isolated leader drops, and says why, at a width of $viewport.width',
   async (device) => {
     const page = await open('#scenario=servers-3&at=0&speed=8', device)
-    // One script does all three, so that no server can time out between them.
-    await page.evaluate(`['[data-server="3"] + .menu [data-command=isolate]', '[data-write="3"]', '[data-write="1"]']
-      .forEach((selector) => document.querySelector(selector).click())`)
-    await playUntil(page, '[data-fate=doomed]')
-    await playUntil(page, '[data-fate=committed]')
-    await expectAll(page, '.writes li').toContainEqual(expect.stringMatching(/\/yours\d.* server 1\b/))
-    expect(await readAll(page, '.problem')).toEqual([])
-    await look(page, 'both-sides', '[data-fate=doomed] b')
+    await choose(page, 3, 'isolate')
+    // The page waits for a slow reader.
+    const isolatedAt = await positionOf(page)
+    await page.runFor(5000)
+    expect(await positionOf(page)).toBe(isolatedAt)
+    await look(page, 'invited', '.narration h2 strong')
+    await page.click('[data-write="3"]')
+    await page.click('[data-write="1"]')
+    await playUntil(page, '[data-yours][data-fate=committed]')
+    expect(await readAll(page, '[data-yours]', 'node.dataset.fate')).toEqual(['committed', 'doomed'])
+    await look(page, 'both-sides', '.writes .fate')
     await choose(page, 3, 'heal')
     await playUntil(page, '.narration[data-event=Dropped]')
     await page.click('[data-control=play]')
@@ -82,7 +85,7 @@ it.each([DESKTOP, ...inFullRun(PHONE)])(
     expect(await textOf(page, '.narration h2')).toMatch(/1:2.*\/yours1/)
     // The reason names the server that was alone with the write, and the leader that lacks it.
     expect(await textOf(page, '.narration h2 + p')).toMatch(/server 3.*1:2.*server 3.*server 2.*epoch 2/i)
-    expect(await textOf(page, '[data-fate=dropped]')).toMatch(/^1:2.*\/yours1[^]*step \d+.*step \d+/)
+    expect(await textOf(page, '[data-yours][data-fate=dropped]')).toMatch(/1:2.*\/yours1[^]*step \d+.*step \d+/)
     await look(page, 'dropped', '.narration h2 + p')
 
     const screen = await textOf(page, 'main')
@@ -102,15 +105,14 @@ describe.each([DESKTOP, PHONE])('at a width of $viewport.width', { tags: 'full' 
     expect(await Pages.accessibilityViolations(page)).toEqual([])
   })
 
-  it('a server that cannot take a write gets none, and the page names it', async () => {
+  it('a write to a crashed server gets a row in view, and the run stays paused', async () => {
     const page = await open('#scenario=servers-5&at=0', device)
     await choose(page, 1, 'crash')
     await page.click('[data-control=play]')
-    const writes = await readAll(page, '.writes li')
     await page.click('[data-write="1"]')
-    await expectAll(page, '.problem').toEqual([expect.stringMatching(/server 1\b/i)])
-    expect(await readAll(page, '.writes li')).toEqual(writes)
-    await look(page, 'refused', '.problem')
+    await waitFor(page, '.writes li:first-child[data-fate=unproposed]')
+    await waitFor(page, '[data-state=Play]')
+    await look(page, 'refused', '.writes .reason')
   })
 
   it('a step leads to its clause and on to its code, without raw Markdown', async () => {
@@ -122,6 +124,11 @@ describe.each([DESKTOP, PHONE])('at a width of $viewport.width', { tags: 'full' 
     await expectAll(page, '.step pre').toEqual([expect.stringContaining('export const chooseSync')])
     await page.evaluate(`document.querySelector('.step pre').scrollIntoView({ block: 'center' })`)
     await look(page, 'code', '.step .code summary')
+    const position = await positionOf(page)
+    await page.evaluate(`document.querySelector('.step pre').focus()`)
+    await page.press('ArrowRight')
+    await expectAll(page, '.step pre', 'node.scrollLeft > 0').toEqual([true])
+    expect(await positionOf(page)).toBe(position)
     await expandAll(page, '.step .clause')
     expect(await readAll(page, '.step .prose li')).not.toHaveLength(0)
     expect(await textOf(page, '.step :is(.prose, .premises, summary)')).not.toMatch(/[`*]|\]\(/)

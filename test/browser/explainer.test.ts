@@ -286,6 +286,7 @@ describe('links', () => {
     for (const hash of ['#scenario=no-such', `#run=${truncated}`, '#run=%', '#scenario=snap&at=x', '#other']) {
       await page.evaluate(`location.hash = '${hash}'`)
       await waitFor(page, '.problem[role=alert]')
+      expect((await boxOf(page, '.problem')).bottom).toBeLessThanOrEqual((await boxOf(page, 'main')).top)
       await waitFor(page, `[data-preset=${opening.id}]`)
       await page.click('.problem button')
       await expectAll(page, '.problem').toEqual([])

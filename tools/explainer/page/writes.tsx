@@ -60,7 +60,7 @@ const Row = ({ row, told, isFirst }: { readonly row: WriteRow; readonly told: st
   const reason = told.includes(text) ? null : <p class="reason">{text}</p>
   return (
     <li class={outcome} data-fate={fate.kind} data-yours={number}>
-      <b>{isUsers ? `Your write ${name}` : name}</b> to server {server}
+      <b>{isUsers ? `Your write ${'proposal' in fate ? name : `(${name})`}` : name}</b> to server {server}
       {outcome === undefined ? '' : `; ${OUTCOMES[outcome]}`}
       <span class="fate">{describeFate(fate)}</span>
       {reason === null || isUsers || isFirst ? reason : <Collapsible summary="Why?">{() => reason}</Collapsible>}

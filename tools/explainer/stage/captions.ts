@@ -64,12 +64,12 @@ export const steadyCaption = (view: View): Caption | undefined => {
 }
 
 /** Invites a write to a leader that is isolated, and still takes one. */
-export const withInvitation = (isolated: Caption, leader: ServerId): Caption => ({
+export const withInvitation = (isolated: Caption, leader: ServerId, isPlaying: boolean): Caption => ({
   ...isolated,
   prompt: `Send a write to server ${leader}.`,
   detail:
-    'It has not noticed yet, so it still takes writes until a timeout expires. Can it commit them? ' +
-    `The run continues when you send one with the button “${leader}” below, or press Play.`,
+    'It has not noticed yet, so it still takes writes until a timeout expires. Can it commit them?' +
+    (isPlaying ? '' : ` The run continues when you send one with the button “${leader}” below, or press Play.`),
 })
 
 /** Describes an ensemble that makes no progress until the user acts. */

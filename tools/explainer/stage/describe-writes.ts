@@ -91,9 +91,11 @@ const COMMIT_RULE = 'A write commits only when a majority has stored it and told
 
 const OBSTACLES = { 'no-quorum': 'could not reach a majority', crash: 'crashed' } as const
 
+const showHolders = (ids: readonly ServerId[]): string => (ids.length === 0 ? 'no server' : showServers(ids))
+
 /** Tells how far a proposal that is still open has come. */
 const describeProposal = ({ proposal, storedBy, obstacle }: Proposed): string => {
-  const stored = `So far, it is on the disk of ${storedBy.length === 0 ? 'no server' : showServers(storedBy)}.`
+  const stored = `So far, it is on the disk of ${showHolders(storedBy)}.`
   return obstacle === undefined
     ? stored
     : `Server ${proposal.leader} proposed it, but ${OBSTACLES[obstacle]}. ${stored}`
@@ -102,7 +104,7 @@ const describeProposal = ({ proposal, storedBy, obstacle }: Proposed): string =>
 const explainCommit = ({ proposal, storedBy, obstacle, heir }: Committed): string => {
   if (heir !== undefined)
     return `Server ${heir.id} had it when it became the leader of epoch ${heir.epoch}, and a new leader commits its whole log.`
-  const stored = `Server ${proposal.leader} proposed it, and ${storedBy.length === 0 ? 'no server' : showServers(storedBy)} stored it.`
+  const stored = `A write needs a majority. Server ${proposal.leader} proposed this one, and ${showHolders(storedBy)} stored it.`
   return obstacle === undefined ? stored : `${stored} The leader regained its majority before another was elected.`
 }
 

@@ -65,7 +65,7 @@ const isAtLeader = (frame: Frame, write: ClientWrite): boolean => {
   return holdersOf(frame, write).includes(leader?.id ?? 0) || isSameValue(node?.stat.czxid, write.proposal?.zxid)
 }
 
-describe.each(allPresets)('in the scenario $id', (preset) => {
+describe.each(allPresets)('in the scenario $id', { tags: 'gate' }, (preset) => {
   it('each write ends with the fate that the logs show, and no prediction or drop is revoked', () => {
     const player = unwrap(openPreset(preset))
     const [moments, last] = [momentsOf(player), player.run.frames.at(-1) ?? expect.fail('no frame')]
@@ -85,7 +85,9 @@ describe.each(allPresets)('in the scenario $id', (preset) => {
   })
 })
 
-it('names the 50 writes of lost-writes when a synchronization skips them, and when a leader lacks them', () => {
+it('names the 50 writes of lost-writes when a synchronization skips them, and when a leader lacks them', {
+  tags: 'gate',
+}, () => {
   const captions = apachePresets
     .filter(({ id }) => id === 'lost-writes')
     .flatMap((preset) => momentsOf(unwrap(openPreset(preset))))

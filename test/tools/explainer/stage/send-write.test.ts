@@ -52,14 +52,15 @@ const expectTrueRows = (player: Player): void => {
   const rows = writeRowsOf(player).slice(0, userWrites.length)
   expect(usersRowsOf(player)).toEqual(rows)
   expect(rows).toMatchObject(userWrites.map(({ number, server }) => ({ number, server })).toReversed())
+  const allRows = momentsOf(player)
+    .slice(userWrites[0]?.askedAt)
+    .flatMap(({ view: { position } }) => usersRowsOf({ ...player, position }))
   for (const { number = 0, fate } of rows) {
     const { servers = [] } = run.frames.at(-1) ?? {}
     const exists = servers.map(({ state }) => state && Trees.find(state.database.tree, pathOf(number)) !== undefined)
     expect(['committed', 'dropped', 'unproposed']).toContain(fate.kind)
     expect(exists).toEqual(servers.map(() => fate.kind === 'committed'))
-    const kinds = momentsOf(player).flatMap((_, position) =>
-      usersRowsOf({ ...player, position }).flatMap((row) => (row.number === number ? [row.fate.kind] : [])),
-    )
+    const kinds = allRows.flatMap((row) => (row.number === number ? [row.fate.kind] : []))
     const changes = kinds.filter((kind, index) => kind !== kinds[index - 1]).join(' ')
     expect(changes).toMatch(/^(waiting )?(sent )?(unproposed|proposed committed|(proposed )?(doomed )?dropped)$/)
   }
@@ -71,7 +72,7 @@ describe.each([
   { fault: isolate(3), remedy: heal, expected: ['dropped', 'timed-out', 'minority'] },
   { fault: crash(3), remedy: restart(3), expected: ['down'] },
   { fault: freeze(3), remedy: repair(3), expected: ['frozen'] },
-])('after the fault $fault.kind of the leader', ({ fault, remedy, expected }) => {
+])('after the fault $fault.kind of the leader', { tags: 'gate' }, ({ fault, remedy, expected }) => {
   it.each([3, ...inFullRun(1)])('writes on both sides end truly at every step, with the client at server %i', (at) => {
     const faulty = act(start(), [{ kind: 'move', client: 0, server: at }, wait(200), fault])
     const fates = stepsUntil(faulty, hasRecovered).map((step) => {
