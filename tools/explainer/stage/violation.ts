@@ -15,18 +15,17 @@ export const violationCaption = (
   events: readonly ProtocolEvent[],
 ): Caption | undefined => {
   const isFirst = verdictOf(view).kind === 'violated' && (before === undefined || verdictOf(before).kind === 'holds')
-  const finding = isFirst ? view.findings.at(-1) : undefined
+  const finding = isFirst ? view.findings[0] : undefined
   const text = finding === undefined ? describeLoss(before, view) : withSkipped(describeFinding(finding), view, events)
   return text && { ...text, chapter: isFirst ? 'violation' : 'loss', isViolation: true }
 }
 
 /** Names the writes that the client has a ✓ for, and that the leader turns out to lack in this step. */
-const describeLoss = (before: View | undefined, { writes, servers }: View): Caption | undefined => {
+const describeLoss = (before: View | undefined, { writes }: View): Caption | undefined => {
   const lost = writes.filter(({ id, outcome }) => outcome === 'lost' && before?.writes[id]?.outcome !== 'lost')
   if (lost.length === 0) return undefined
-  const leader = servers.find(({ status }) => status === 'leader')
   return {
-    headline: `Violation: the leader${leader === undefined ? '' : `, server ${leader.id},`} lacks ${listAcknowledged(lost)}.`,
+    headline: `Violation: the new leader lacks ${listAcknowledged(lost)}.`,
     detail: 'Every later leader must have each write for which a client got a ✓.',
   }
 }
