@@ -35,7 +35,7 @@ export const addUserWrite = (
   write: Omit<UserWrite, 'number'>,
 ): readonly UserWrite[] => {
   const numbers = [...earlier.map(({ number }) => number), ...sent.map((each) => numberOf(each) ?? 0)]
-  return [...earlier, { ...write, number: 1 + Math.max(0, ...numbers) }]
+  return [...earlier, { ...write, number: 1 + numbers.reduce((one, other) => Math.max(one, other), 0) }]
 }
 
 /** The number of attempts to connect, after which the client gives a write up. */

@@ -49,12 +49,14 @@ describe('a write of an isolated leader', () => {
 /** Returns the servers whose own history has the write as an entry. A crashed server has only what is on its disk. */
 const holdersOf = ({ servers }: Frame, { proposal }: ClientWrite): readonly number[] =>
   servers
-    .filter(({ state, isUp, disk }) =>
-      Sequences.toArray(state?.peer.history.entries ?? Sequences.empty()).some(
-        ({ zxid, transaction }) =>
-          isSameValue([zxid, transaction], [proposal?.zxid, proposal?.transaction]) &&
-          (isUp || !Zxids.isAfter(zxid, disk.durableZxid)),
-      ),
+    .filter(
+      ({ state, isUp, disk }) =>
+        state !== undefined &&
+        Sequences.toArray(state.peer.history.entries).some(
+          ({ zxid, transaction }) =>
+            isSameValue([zxid, transaction], [proposal?.zxid, proposal?.transaction]) &&
+            (isUp || !Zxids.isAfter(zxid, disk.durableZxid)),
+        ),
     )
     .map(({ id }) => id)
 
