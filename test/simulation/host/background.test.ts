@@ -17,7 +17,11 @@ const scheduleOf = (...commands: readonly HostCommand[]): HostSchedule => ({
 const verdictOf = async (schedule: HostSchedule, patch?: HostPatch): Promise<string> =>
   (await runHostSchedule(schedule, patch, FROM_OUTSIDE)).violation?.clause ?? 'held'
 
-const failedSnapshot = scheduleOf({ kind: 'failFile', server: 1, part: 'saving-snapshot' }, write, wait(1))
+/** With this seed, no snapshot follows the failed one before the check begins. */
+const failedSnapshot: HostSchedule = {
+  ...scheduleOf({ kind: 'failFile', server: 1, part: 'saving-snapshot' }, write, wait(1)),
+  seed: 3,
+}
 
 const without = (kind: ServerEffect['kind']): HostPatch =>
   below(({ perform }) => ({ perform: (effect) => (effect.kind === kind ? undefined : perform(effect)) }))

@@ -351,6 +351,8 @@ describe('a wrong floor', () => {
     simulate({}, async (zab) => {
       await begin(zab)
       falsify(zab, 3)
+      // Otherwise, servers 2 and 3 could finish their election before server 1 reports the floor.
+      await expectNoLeader(zab, [1, 3])
       await zab.serve(1, 2, 3)
       expect([await leaderOf(zab), alarmed(zab)]).toEqual([2, [3]])
     }))

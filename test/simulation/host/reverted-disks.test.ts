@@ -16,8 +16,8 @@ import { below, onEvents } from './tampering.js'
 import type { HostCheckSelection } from '../../../simulation/host/checks/table.js'
 import { FROM_OUTSIDE } from './selections.js'
 
-const run = (commands: readonly HostCommand[], patch?: HostPatch, checks?: HostCheckSelection) =>
-  runHostSchedule({ level: 'host', seed: 1, voters: 3, observers: 0, settings: [], commands }, patch, checks)
+const run = (commands: readonly HostCommand[], patch?: HostPatch, checks?: HostCheckSelection, seed = 1) =>
+  runHostSchedule({ level: 'host', seed, voters: 3, observers: 0, settings: [], commands }, patch, checks)
 
 /** Returns the violated clause or `held`, followed by the excuses for a loss that the run has needed. */
 const outcomeOf = async (...request: Parameters<typeof run>): Promise<readonly string[]> => {
@@ -69,8 +69,10 @@ describe('two reverted voters of three', { tags: 'gate' }, () => {
 
   it('need no excuse if they elect the third', async () => {
     const commands = [...reverted, revert(1), revert(2), start(1, 2), check]
-    expect((await run(commands)).reached.has(LOSES_NOTHING)).toBe(true)
-    expect(await outcomeOf(commands)).toEqual(['held'])
+    // With this seed, the third stops leading in time to take part in the election.
+    const request = [commands, undefined, undefined, 2] as const
+    expect((await run(...request)).reached.has(LOSES_NOTHING)).toBe(true)
+    expect(await outcomeOf(...request)).toEqual(['held'])
   })
 
   it('have an excuse if the third, which shows them their floors, lacks a write', async () => {
