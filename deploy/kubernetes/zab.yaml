@@ -4,7 +4,7 @@
 #   openssl req -x509 -newkey rsa:3072 -nodes -days 36500 -subj /CN=zab -keyout - | kubectl create secret generic zab-peers --from-file=peers.pem=/dev/stdin
 #   kubectl apply -f zab.yaml
 #
-# If the ensemble already runs in plaintext, first follow docs/containers.md#upgrade-from-a-chart-without-tls.
+# If the ensemble already runs in plaintext, first follow docs/containers.md#switch-to-tls.
 # Otherwise, a restarted pod cannot join the others.
 #
 # Generated from the Helm chart in deploy/helm/zab. Edit the chart instead of this file.

@@ -37,7 +37,7 @@ const HEAD = `# A three-server ensemble. Deploy it with:
 #   ${CREATE_PEER_SECRET}
 #   kubectl apply -f zab.yaml
 #
-# If the ensemble already runs in plaintext, first follow docs/containers.md#upgrade-from-a-chart-without-tls.
+# If the ensemble already runs in plaintext, first follow docs/containers.md#switch-to-tls.
 # Otherwise, a restarted pod cannot join the others.
 #
 # Generated from the Helm chart in deploy/helm/zab. Edit the chart instead of this file.
