@@ -49,24 +49,28 @@ const backUp = async (size: number, fixture: Fixture): Promise<Cost & { readonly
   return { ...cost, file }
 }
 
+/** Each host's zoo.cfg has a line for every host, so the size is the number of those lines. */
+const hostsFor = (lines: number): number => Math.round(Math.sqrt(lines))
+
 const init = async (size: number, fixture: Fixture): Promise<Cost & { readonly folder: string }> => {
-  const [hosts, folder] = [times(size, (index) => `host${index}.example.org`), fixture.newPath()]
+  const [hosts, folder] = [times(hostsFor(size), (index) => `host${index}.example.org`), fixture.newPath()]
   const cost = await zab(['init', '--hosts', hosts.join(), '--out-dir', folder])
-  assert.equal(readdirSync(folder).filter((name) => name.startsWith('server.')).length, size)
+  assert.equal(readdirSync(folder).filter((name) => name.startsWith('server.')).length, hosts.length)
   return { ...cost, folder }
 }
 
 const operating: readonly Row[] = [
-  { feature: 'init', unit: 'hosts', usual: 7, covers: ['init'], run: init },
+  { feature: 'init', unit: 'server lines', usual: 400, covers: ['init'], run: init },
   {
     feature: 'init --revoke',
-    unit: 'hosts',
-    usual: 7,
+    unit: 'server lines',
+    usual: 400,
     covers: [],
     run: async (size, fixture) => {
       const { folder } = await init(size, fixture)
       const cost = await zab(['init', '--revoke', 'program', '--out-dir', folder])
-      assert.equal(revocationsIn(readFileSync(path.join(folder, `server.${size}/authority.pem`), 'utf8'))?.size, 1)
+      const lastStore = path.join(folder, `server.${hostsFor(size)}/authority.pem`)
+      assert.equal(revocationsIn(readFileSync(lastStore, 'utf8'))?.size, 1)
       return cost
     },
   },
@@ -172,14 +176,17 @@ const checking: readonly Row[] = [
     run: (size, fixture) => zab(['check', 'trace', ...VOTERS.map((server) => fixture.newFile(traceOf(server, size)))]),
   },
   treeRow('check data', 3000, async (_size, fixture) => {
-    const { dataDirectory } = (await fixture.server()).process.location
+    const { process: server } = await fixture.server()
     await fixture.endRun()
+    // A running server may rename a file during the copy.
+    await server.kill()
     const copies = VOTERS.map((id) => {
       const copy = fixture.newPath()
-      cpSync(path.join(dataDirectory, 'version-2'), path.join(copy, 'version-2'), { recursive: true })
+      cpSync(path.join(server.location.dataDirectory, 'version-2'), path.join(copy, 'version-2'), { recursive: true })
       writeFileSync(path.join(copy, 'myid'), `${id}\n`)
       return copy
     })
+    await startAndAwait(server)
     return zab(['check', 'data', '--voters', VOTERS.join(), ...copies])
   }),
 ]

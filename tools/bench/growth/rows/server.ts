@@ -9,6 +9,7 @@ import type { Row, Suite } from '../row.js'
 const CONNECT_LIMIT_MS = 10_000
 /** A single request is too short to measure. */
 const REPEATS = 20
+const MULTI_READ_NODES = 1000
 
 const ownAcl = (name: string): readonly Acl[] => [
   ...OPEN,
@@ -151,13 +152,19 @@ const reads: readonly Row[] = [
   {
     feature: 'multiRead',
     unit: 'operations',
-    usual: 400,
+    // A smaller response is encoded at once, and a larger one as a stream. Both sizes must take the same path.
+    usual: 2000,
     covers: ['multiRead'],
     run: async (size, fixture) => {
-      const operations = (await fixture.growTree(size)).map(({ path }) => ({ op: 'getData', path }) as const)
+      // Only the request grows. The row "reads, sync" measures lookups in a growing tree.
+      const nodes = await fixture.growTree(MULTI_READ_NODES)
+      const operations = times(Math.ceil(size / nodes.length), () => nodes)
+        .flat()
+        .slice(0, size)
+        .map(({ path }) => ({ op: 'getData', path }) as const)
       const session = await openSession((await fixture.server()).process.location.client, CONNECT_LIMIT_MS)
       const cost = await fixture.readingCost(async () => {
-        for (let round = 0; round < 2 * REPEATS; round += 1) {
+        for (let round = 0; round < REPEATS / 2; round += 1) {
           const { body } = await session.call({ op: 'multiRead', operations })
           assert(body?.op === 'multiRead' && body.results.filter(({ op }) => op === 'getData').length === size)
         }
