@@ -75,7 +75,11 @@ const optionsFor = (mode: string) => {
     case 'quick':
       return { ...computing, include, tagsFilter: ['!gate && !full'], reporters: './test/groups/summary-reporter.ts' }
     case 'slow':
-      return { ...computing, include, tagsFilter: [sized('gate && !full', 'gate || full')] }
+      // The full run includes the tests without a tag, because they may have a large size too.
+      return sized(
+        { ...computing, include, tagsFilter: ['gate && !full'] },
+        { ...computing, include: [...filesOf('quick')], tagsFilter: undefined },
+      )
     case 'commands':
       return { ...computing, include }
     case 'explore':
