@@ -1,6 +1,6 @@
 /** The size and the seed of randomized or exhaustive tests. */
 
-/** True in the full run, which `.ci/run --full` and `npm run test:all -- --full` select. */
+/** True in the full run, which `.ci/run --nightly` and `npm run test:all -- --full` select. */
 const IS_FULL_RUN = process.env['ZAB_FULL'] === '1'
 
 /** Returns `full` in the full run, and `small` in `npm test` and the gate. */

@@ -7,19 +7,15 @@ import { buildWithLake } from '../../../proofs/source/lake.js'
 import { read, THEOREMS, trustedFilesOf } from '../../../proofs/source/project.js'
 import { showProblem, verdictOf } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
-import { sized } from '../../support/campaign.js'
 import { ROOT } from '../../support/server-process.js'
 import { buildWithCache } from './cache.js'
 import { projectAfter } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-/** The gate reuses its last build, and the full run starts from nothing. */
-const buildProofs = sized(buildWithCache, buildWithLake)
-
-// `zab prove` also replays the proofs, which is too slow for the gate.
+// The full run also has `zab prove`, which starts from nothing and replays the proofs.
 it('proves the theorems from the standard axioms', async () => {
-  const build = await buildProofs(projectAfter([]), { jobs: 2, targets: ['Audit'] })
+  const build = await buildWithCache(projectAfter([]), { jobs: 2, targets: ['Audit'] })
   const { theorems, problems } = verdictOf([...THEOREMS.keys()], build, () => expect.unreachable(build.output))
   expect(problems.map(showProblem)).toEqual([])
   const main = ['Ensemble.isSafe', 'Ensemble.refines', 'Lease.isSafe', 'Replay.isExact', 'Spec.isSafe']

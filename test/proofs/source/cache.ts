@@ -1,5 +1,5 @@
 /**
- * Keeps Lake's last successful build between runs of the gate, as one archive outside the checkout.
+ * Keeps Lake's last successful build between test runs, as one archive outside the checkout.
  *
  * Each run extracts the archive into its own directory. Lake then rebuilds every module whose text, imports or version
  * of Lean have changed. The cache only saves time, so a run continues if it cannot read or write the archive.
