@@ -7,6 +7,9 @@ import type { ServerProcess } from './server-process.js'
 /** Each server writes this node locally, so it may differ between servers. */
 const LOCAL = '/zookeeper/config'
 
+/** Thousands of requests at once block this process for seconds, so the sessions of its other clients could expire. */
+const SIBLINGS_AT_ONCE = 200
+
 /** Maps each path to its serialized data and stat. */
 export type Tree = ReadonlyMap<string, string>
 
@@ -24,7 +27,9 @@ const walk = async (client: Client, path: string, tree: Map<string, string>): Pr
   const { data, stat } = await client.get(path)
   const names = stat.numChildren > 0 ? await client.children(path) : []
   tree.set(path, JSON.stringify({ data: data?.toString('base64') ?? null, ...stat }))
-  await Promise.all(names.map((name) => walk(client, path === '/' ? `/${name}` : `${path}/${name}`, tree)))
+  const children = names.map((name) => (path === '/' ? `/${name}` : `${path}/${name}`))
+  for (let at = 0; at < children.length; at += SIBLINGS_AT_ONCE)
+    await Promise.all(children.slice(at, at + SIBLINGS_AT_ONCE).map((child) => walk(client, child, tree)))
 }
 
 /** Asserts that each running server accepts a write and that their trees converge. */
