@@ -8,13 +8,9 @@ import { loadCore, translate } from './translator/translate.js'
 import type { Verdict } from './verdict.js'
 import { verdictOf } from './verdict.js'
 
-/** Translates the checkout's source, and builds the proofs. Tests pass `edits`, which replace source files. */
-export const checkSource = async (
-  checkout: string,
-  options: BuildOptions,
-  edits?: ReadonlyMap<string, string>,
-): Promise<Verdict> => {
-  const translation = translate(loadCore(checkout, edits), ROOTS)
+/** Translates the checkout's source, and builds the proofs. */
+export const checkSource = async (checkout: string, options: BuildOptions): Promise<Verdict> => {
+  const translation = translate(loadCore(checkout), ROOTS)
   if (isLeft(translation)) return { theorems: [], problems: [{ kind: 'Untranslatable', ...translation.left }] }
   const files = filesOf(checkout, translation.right)
   const build = await buildWithLake(files, options)

@@ -13,7 +13,7 @@ import { projectAfter } from './edits.js'
 
 beforeAll(addLeanToPath)
 
-// The full run also has `zab prove`, which starts from nothing and replays the proofs.
+// The full run has `zab prove`, which starts from nothing and replays the proofs.
 it('proves the theorems from the standard axioms', async () => {
   const build = await buildWithCache(projectAfter([]), { jobs: 2, targets: ['Audit'] })
   const { theorems, problems } = verdictOf([...THEOREMS.keys()], build, () => expect.unreachable(build.output))

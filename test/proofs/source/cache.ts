@@ -19,13 +19,20 @@ const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), '
 /** The folder of a project in which Lake stores the compiled modules, and the hashes of their inputs. */
 const BUILD = '.lake/build'
 
+const archiveOf = (files: Files, cache: string): string => join(cache, `${hashLayout(files)}.tar.gz`)
+
+/** Returns a new directory with the build that the folder `cache` has for the layout of these files, if it has one. */
+export const cachedBuildOf = (files: Files, cache = CACHE): string => {
+  const directory = temporaryDirectory()
+  restore(archiveOf(files, cache), directory)
+  return directory
+}
+
 /** Builds the files on top of the build in the folder `cache`. A successful build replaces that folder's contents. */
 export const buildWithCache = async (files: Files, options: BuildOptions, cache = CACHE): Promise<Build> => {
-  const directory = temporaryDirectory()
-  const archive = join(cache, `${hashLayout(files)}.tar.gz`)
-  restore(archive, directory)
+  const directory = cachedBuildOf(files, cache)
   const build = await buildIn(directory, files, options)
-  if (build.isSuccess) save(directory, archive)
+  if (build.isSuccess) save(directory, archiveOf(files, cache))
   return build
 }
 

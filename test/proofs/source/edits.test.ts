@@ -5,11 +5,10 @@
  * rules of the lease.
  */
 import { beforeAll, expect, it } from 'vitest'
-import { checkSource } from '../../../proofs/source/check.js'
 import type { Problem } from '../../../proofs/source/verdict.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
-import { ROOT } from '../../support/server-process.js'
+import { problemsAfter } from './edited-proof.js'
 import type { Bug, Edit } from './edits.js'
 import { applied, LOST_DISK_BUGS, RECONFIGURATION_BUGS } from './edits.js'
 import { HARMLESS_EDITS, LATER_COMMIT_COUNTS, STRENGTHENED_GUARDS, WEAKENED_GUARDS } from './spec-edits.js'
@@ -38,26 +37,25 @@ it.each([
   ['reconfiguration', RECONFIGURATION_BUGS],
 ])('reports bugs in the rules for %s', { tags: 'full' }, async (_, bugs) => {
   const targets = [...new Set(bugs.map(({ module }) => module))]
-  const { problems } = await checkSource(ROOT, { jobs: 2, targets }, applied(bugs))
+  const problems = await problemsAfter(applied(bugs), targets)
   const missed = bugs.filter((bug) => !problems.some((problem) => isReportOf(bug, problem)))
   expect(missed, problems.map(showProblem).join('\n')).toEqual([])
 })
 
 it('rejects a core that skips a token', { tags: 'full' }, async () => {
-  const { problems } = await checkSource(ROOT, { jobs: 2, targets: ['Ensemble.Tokens'] }, applied([SKIPS_A_TOKEN]))
+  const problems = await problemsAfter(applied([SKIPS_A_TOKEN]), ['Ensemble.Tokens'])
   expect(problems[0]).toMatchObject({ kind: 'Rejected', theorems: ['Ensemble.consecutiveTokens'] })
 })
 
 it('rejects the witness if the core is safe because it proposes nothing', { tags: 'full' }, async () => {
-  const { problems } = await checkSource(ROOT, { jobs: 2, targets: ['Ensemble.Witness'] }, applied([PROPOSES_NOTHING]))
+  const problems = await problemsAfter(applied([PROPOSES_NOTHING]), ['Ensemble.Witness'])
   expect(problems[0]).toMatchObject({ declaration: '#guard', theorems: ['Ensemble.Witness.isReachable'] })
 })
 
 /** Returns the problems of the theorem about replay, after these replacements in znode.ts. */
-const problemsOfReplay = async (...replacements: readonly (readonly [from: string, to: string])[]) => {
+const problemsOfReplay = (...replacements: readonly (readonly [from: string, to: string])[]) => {
   const edits = replacements.map(([from, to]) => ({ file: 'znode.ts', from, to }))
-  const options = { jobs: 2, targets: ['Replay.Theorem'] }
-  return (await checkSource(ROOT, options, applied(edits, 'src/service'))).problems
+  return problemsAfter(applied(edits, 'src/service'), ['Replay.Theorem'])
 }
 
 it('rejects a cversion that counts a repeated create, and a pzxid that a repeated delete lowers', async () => {
@@ -86,8 +84,7 @@ it('accepts equivalent rules for cversion and pzxid', { tags: 'full' }, async ()
 const SPEC_TARGETS = ['Spec.Theorem', 'Spec.Witness', 'Spec.Tie.Runs']
 
 /** Returns the problems of those proofs, after these edits of spec. */
-const problemsOfSpec = async (edits: readonly Edit[]) =>
-  (await checkSource(ROOT, { jobs: 2, targets: SPEC_TARGETS }, applied(edits, 'spec'))).problems
+const problemsOfSpec = (edits: readonly Edit[]) => problemsAfter(applied(edits, 'spec'), SPEC_TARGETS)
 
 /** Matches a problem that leaves the theorem unproved, and that names this function of spec. */
 const reportOf = (theorem: string, file: string, name: string): unknown =>

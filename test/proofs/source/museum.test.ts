@@ -4,14 +4,13 @@
  * forbids.
  */
 import { beforeAll, expect, it } from 'vitest'
-import { checkSource } from '../../../proofs/source/check.js'
 import { showProblem } from '../../../proofs/source/verdict.js'
 import type { Variation } from '../../../simulation/museum/bug.js'
 import type { CatalogueId } from '../../../simulation/museum/catalogue.js'
 import { addLeanToPath } from '../../groups/lean.js'
-import { sized } from '../../support/campaign.js'
-import { ROOT } from '../../support/server-process.js'
+import { inFullRun, sized } from '../../support/campaign.js'
 import * as Conflict from './conflict.js'
+import { problemsAfter } from './edited-proof.js'
 import type { Edit } from './edits.js'
 import { applied, loadEdited } from './edits.js'
 
@@ -116,18 +115,6 @@ it.each(sized(GATE_BUGS, BUGS))('finds a conflict that only $id causes', async (
   expect(Conflict.hasConflict(variation, seed ?? 0), `the unedited core, with seed ${seed}`).toBe(false)
 })
 
-/** Expects that Lean blames the culprit, and proves neither safety nor refinement. */
-const expectRejection = async ({ edits, module, culprit }: Rejection): Promise<void> => {
-  const { problems } = await checkSource(ROOT, { jobs: 2, targets: [module] }, applied(edits))
-  const functions = problems.flatMap((problem) =>
-    problem.kind === 'Rejected' && THEOREMS.every((name) => problem.theorems.includes(name)) ? problem.functions : [],
-  )
-  const culprits = functions.map((origin) => origin.replace(/:\d+/, ''))
-  expect(culprits, problems.map(showProblem).join('\n')).toContain(`src/core/${culprit}`)
-}
-
-it.each(sized(GATE_BUGS, BUGS))('rejects $id in Lean', expectRejection)
-
 /** After a DIFF, the learner adopts the epoch without storing the entries that it has received. */
 const ADOPTS_EARLY: Rejection = {
   edits: [{ file: 'synchronization.ts', from: 'undefined && entries.length === 0', to: 'undefined' }],
@@ -141,4 +128,29 @@ it('finds that the specification forbids an adoption before the history is store
   expect([edited.forbiddenActionOf(seed), Conflict.forbiddenActionOf(seed)]).toEqual(['adopt', undefined])
 })
 
-it('rejects that adoption in Lean', { tags: 'full' }, () => expectRejection(ADOPTS_EARLY))
+const bugsNamed = (...ids: readonly CatalogueId[]): readonly Rejection[] => BUGS.filter(({ id }) => ids.includes(id))
+
+/** Bugs share a build if they break different modules, and none of those modules imports another. */
+const SHARED_BUILDS: Readonly<Record<string, readonly Rejection[]>> = {
+  'ZK-2845, ZK-1154 and ZK-1156': bugsNamed('ZK-2845', 'ZK-1154', 'ZK-1156'),
+  'ZK-1319 and that adoption': [...bugsNamed('ZK-1319'), ADOPTS_EARLY],
+}
+
+it('has a build for each bug', () => {
+  expect(new Set([...GATE_BUGS, ...Object.values(SHARED_BUILDS).flat()])).toEqual(new Set([...BUGS, ADOPTS_EARLY]))
+})
+
+it.each([['ZK-2959', GATE_BUGS] as const, ...inFullRun(...Object.entries(SHARED_BUILDS))])(
+  'blames the culprit of %s in Lean, and proves neither safety nor refinement',
+  async (_, bugs) => {
+    const targets = bugs.map(({ module }) => module)
+    const problems = await problemsAfter(applied(bugs.flatMap(({ edits }) => edits)), targets)
+    const blamed = problems.flatMap((problem) =>
+      problem.kind === 'Rejected' && THEOREMS.every((name) => problem.theorems.includes(name))
+        ? problem.functions.map((origin) => [problem.file, origin.replace(/:\d+/, '')])
+        : [],
+    )
+    const expected = bugs.map(({ module, culprit }) => [`${module.replaceAll('.', '/')}.lean`, `src/core/${culprit}`])
+    expect(blamed, problems.map(showProblem).join('\n')).toEqual(expect.arrayContaining(expected))
+  },
+)
