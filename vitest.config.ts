@@ -1,14 +1,15 @@
 /**
  * `npx vitest` runs the files of `npm test` from their sources, including their slow tests. `--mode quick` is `npm test`,
  * and `--mode GROUP` selects a group from test/groups/groups.ts. `--mode any PATH` runs the files under a path from
- * their sources, regardless of their group. `ZAB_FULL=1` selects the tests and sizes of the full run.
+ * their sources, regardless of their group. `ZAB_FULL=1` adds the tests and sizes of the full run, and
+ * `ZAB_FULL=only` omits a group's other tests.
  */
 import { availableParallelism } from 'node:os'
 import { join, relative } from 'node:path'
-import type { Plugin } from 'vitest/config'
+import type { Plugin, TestUserConfig } from 'vitest/config'
 import { defineConfig } from 'vitest/config'
-import { LONG_TIMEOUT_MS, filesOf, testFiles } from './test/groups/groups.js'
-import { SHORT_LIVED, sized } from './test/support/campaign.js'
+import { additionsOf, LONG_TIMEOUT_MS, filesOf, testFiles } from './test/groups/groups.js'
+import { OMITS_GATE, SHORT_LIVED, sized } from './test/support/campaign.js'
 
 /** These files load or disturb real servers for a fixed time, or take the bridge, so no other file of their group runs beside them. */
 const EXCLUSIVE =
@@ -54,39 +55,62 @@ const computing = {
   maxWorkers: Math.min(8, availableParallelism()),
 }
 
+/** The files of a group, with their tests. The full run selects only the tests that the gate omits or makes smaller. */
+const selectionsOf = (group: string): readonly (TestUserConfig & { readonly include: string[] })[] => {
+  if (OMITS_GATE) {
+    const { larger, tagged } = additionsOf(group)
+    return [
+      { name: 'larger', include: [...larger] },
+      { name: 'tagged', include: [...tagged], tagsFilter: ['full'] },
+    ]
+  }
+  // With `ZAB_FULL=1`, the slow group includes the tests without a tag, because they may have a large size too.
+  return group === 'slow'
+    ? [sized({ include: [...filesOf(group)], tagsFilter: ['gate && !full'] }, { include: [...filesOf('quick')] })]
+    : [{ include: [...filesOf(group)] }]
+}
+
 /** Tests of real servers mostly wait, so three files run at once. */
-const serverStages = (files: readonly string[]) =>
+const serverStages = ({ name = 'all', include, ...selection }: ReturnType<typeof selectionsOf>[number]) =>
   [
-    { name: 'parallel', include: files.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 3 },
-    { name: 'exclusive', include: files.filter((file) => EXCLUSIVE.test(file)), maxWorkers: 1 },
-  ].map((stage, groupOrder) => ({
-    extends: false,
-    plugins: [useBuild],
-    test: { ...common, ...stage, sequence: { groupOrder } },
-  }))
+    { name: `${name}, parallel`, include: include.filter((file) => !EXCLUSIVE.test(file)), maxWorkers: 3 },
+    { name: `${name}, exclusive`, include: include.filter((file) => EXCLUSIVE.test(file)), maxWorkers: 1 },
+  ].map((stage, groupOrder) => ({ ...common, ...selection, ...stage, sequence: { groupOrder } }))
+
+const projectsOf = (group: string): readonly TestUserConfig[] => {
+  const selections = selectionsOf(group)
+  switch (group) {
+    case 'slow':
+    case 'commands':
+      return selections.map((selection) => ({ ...computing, ...selection }))
+    case 'explore':
+    case 'lean':
+      return selections.map((selection) => ({
+        ...computing,
+        ...selection,
+        testTimeout: LONG_TIMEOUT_MS,
+        hookTimeout: LONG_TIMEOUT_MS,
+      }))
+    default:
+      return selections.flatMap(serverStages)
+  }
+}
 
 const optionsFor = (mode: string) => {
-  const include = [...filesOf(mode)]
   switch (mode) {
     case 'test':
       return { ...computing, include: [...filesOf('quick')] }
     case 'any':
       return { ...computing, include: [...testFiles()] }
     case 'quick':
-      return { ...computing, include, tagsFilter: ['!gate && !full'], reporters: './test/groups/summary-reporter.ts' }
-    case 'slow':
-      // The full run includes the tests without a tag, because they may have a large size too.
-      return sized(
-        { ...computing, include, tagsFilter: ['gate && !full'] },
-        { ...computing, include: [...filesOf('quick')], tagsFilter: undefined },
-      )
-    case 'commands':
-      return { ...computing, include }
-    case 'explore':
-    case 'lean':
-      return { ...computing, include, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS }
+      return {
+        ...computing,
+        include: [...filesOf('quick')],
+        tagsFilter: ['!gate && !full'],
+        reporters: './test/groups/summary-reporter.ts',
+      }
     default:
-      return { projects: serverStages(include) }
+      return { projects: projectsOf(mode).map((test) => ({ extends: false, plugins: [useBuild], test })) }
   }
 }
 

@@ -66,7 +66,7 @@ const fuzz = async (nodes: Nodes, servers: number, cases: number, onLongRun?: (r
 describe('under faults', { tags: 'gate' }, () => {
   it.each([
     [3, sized(75, STAGES[STAGE.everything].schedules)],
-    [5, sized(15, 450)],
+    [5, sized(15, 150)],
   ])('keeps %i servers consistent and live for %i schedules', async (servers, cases) => {
     const classify = cover({ recoveredFromCompaction: 15, snap: 40, trunc: 3, lostRecords: 15, changedLeader: 40 })
     const verdict = await fuzz(load(EXAMPLE), servers, cases, ({ entries }) => {

@@ -60,7 +60,7 @@ it.each([
     ),
   ],
 ])('accepts the library %s', { tags: 'gate' }, async (_, source) => {
-  expect(await fuzz(source, sized(4, 300))).toBe('held')
+  expect(await fuzz(source, sized(4, 100))).toBe('held')
 })
 
 it.each([

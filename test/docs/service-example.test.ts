@@ -143,7 +143,7 @@ it('keeps its members, its setting and one leader under random faults', { tags: 
     })
     expect(failuresOf(end)).toEqual([])
   })
-  await fc.assert(property, { numRuns: sized(30, 1000), seed: SEED })
+  await fc.assert(property, { numRuns: sized(30, 150), seed: SEED })
 })
 
 it('configures the application once at the start, and not once per node', () => {

@@ -6,6 +6,7 @@ import { CAMPAIGNS, claims, filesOf, groupOf, groups, SHORT_INTEROP, testFiles, 
 import type { Prerequisite } from './prerequisites.js'
 import { capability, debian } from './prerequisites.js'
 import { exitCodeOf, runGroup } from './run-group.js'
+import { additionsIn } from './selection.js'
 
 describe('the table of test groups', () => {
   it('has only path prefixes that match a test file', () => {
@@ -24,7 +25,7 @@ describe('the table of test groups', () => {
     expect(testFiles().filter((file) => groupOf(file) === 'interop')).toEqual(expect.arrayContaining(SHORT_INTEROP))
   })
 
-  it('repeats only existing files with a fresh seed', () => {
+  it('gives a fresh seed only to existing files', () => {
     expect(testFiles()).toEqual(expect.arrayContaining(CAMPAIGNS))
   })
 
@@ -33,12 +34,19 @@ describe('the table of test groups', () => {
     expect(filesOf('slow')).not.toContain('test/faults/hand-over.test.ts')
   })
 
-  it('keeps every command and prerequisite of the gate in the full run', () => {
+  it('keeps every prerequisite of the gate in the full run', () => {
     for (const group of groups)
-      expect(withFullRun(group)).toMatchObject({
-        commands: expect.arrayContaining([...group.commands]),
-        prerequisites: expect.arrayContaining([...group.prerequisites]),
-      })
+      expect(withFullRun(group).prerequisites).toEqual(expect.arrayContaining([...group.prerequisites]))
+  })
+
+  it.each([
+    ['chooses a size', 'spec/zab', 'larger'],
+    ['has a helper that chooses a size', 'client/api/update', 'larger'],
+    ['has a tagged test', 'tools/cli/explore/command', 'tagged'],
+    ['is tagged as a whole', 'apps/patroni', 'tagged'],
+  ])('gives the full run a file that %s', (_, name, part) => {
+    const file = `test/${name}.test.ts`
+    expect(additionsIn([file, 'test/core/step.test.ts'])).toEqual({ larger: [], tagged: [], [part]: [file] })
   })
 
   it('assigns a file to the group with the longest matching prefix, or else to npm test', () => {

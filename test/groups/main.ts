@@ -34,7 +34,7 @@ const program = new Command('npm run test:all --')
   .description('Run the tests that npm test leaves out.')
   .addArgument(new Argument('[groups...]', 'groups to run; all by default').choices(groups.map(({ name }) => name)))
   .option('--except', 'select all groups but the named ones')
-  .option('--full', 'add the large sizes and the longer checks')
+  .option('--full', 'run the large sizes and the longer checks instead')
   .option('--install', 'install missing packages instead of running tests')
   .addHelpText('after', HELP)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? EXIT.held : EXIT.usage))
@@ -45,8 +45,9 @@ const isFull = program.opts()['full'] === true
 const selected = groups
   .filter(({ name }) => program.args.length === 0 || program.args.includes(name) !== isExcept)
   .map((group) => (isFull ? withFullRun(group) : group))
+  .filter(({ commands }) => commands.length > 0)
 // The commands inherit this variable. Tests read it through test/support/campaign.ts.
-process.env['ZAB_FULL'] = isFull ? '1' : '0'
+process.env['ZAB_FULL'] = isFull ? 'only' : '0'
 
 const install = (): number => {
   for (const command of installCommands(selected.flatMap(missingFor))) {

@@ -4,12 +4,9 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { SHORT_LIVED, sized } from './campaign.js'
+import { COMMAND_TIMEOUT_MS, SHORT_LIVED } from './campaign.js'
 import { build, ROOT } from './server-process.js'
 import { untilTrue, within } from './wait.js'
-
-/** Detects a hang. Some commands compute for more than a minute on a busy machine, and longer in the full run. */
-const COMMAND_TIMEOUT_MS = sized(240_000, 840_000)
 
 export interface ZabProcess {
   /** Resolves when the output matches the pattern. */

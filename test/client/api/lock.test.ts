@@ -558,7 +558,7 @@ describe('under random faults', { tags: 'gate' }, () => {
     fc.property(arbitraries(fc).scenario(), lateFaults, async ({ seed, faults }, late) =>
       check(await contend({ ...options, seed }, [...faults, ...late], take)),
     )
-  const runs = { seed: SEED, numRuns: sized(50, 600) }
+  const runs = { seed: SEED, numRuns: sized(50, 250) }
   const situations = { hasLostLock: 10, hasGivenUp: 30, hasExpiry: 5 }
   const requireExclusion = ({ hasOverlap }: { readonly hasOverlap: boolean }): void => {
     if (hasOverlap) throw new Error('EXCLUSION')

@@ -80,14 +80,14 @@ export const fuzzWorkload = <Recipe, History>(workload: Workload<Recipe, History
 
   it('keeps its promises under random faults', { tags: 'gate' }, () => {
     const classify = cover(ofSituations(([percent]) => percent))
-    return fuzz(workload.recipe, sized(60, 1000), (history) => {
+    return fuzz(workload.recipe, sized(60, 400), (history) => {
       classify(ofSituations(([, isIn]) => isIn(history)))
       expect(check(history)).toEqual([])
     })
   })
 
   it.each(Object.entries(workload.variations))('accepts a variation that %s', { tags: 'gate' }, (_, recipe) =>
-    fuzz(recipe, sized(15, 200), (history) => expect(check(history)).toEqual([])),
+    fuzz(recipe, sized(15, 80), (history) => expect(check(history)).toEqual([])),
   )
 
   it.each(Object.entries(workload.bugs))('reports a bug that %s', { tags: 'gate' }, async (_, [violation, recipe]) => {

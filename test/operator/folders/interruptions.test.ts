@@ -17,7 +17,7 @@ import { parseServerSpecs } from '../../../src/operator/folders/server-specs.js'
 import { withoutRevocations } from '../../../src/configuration/revocations.js'
 import { nodeHost } from '../../../src/shell/node/host.js'
 import { StorageFailure } from '../../../src/storage/error.js'
-import { sampled } from '../../support/campaign.js'
+import { sampled, thinned } from '../../support/campaign.js'
 import { value } from '../../support/decoded.js'
 import { temporaryDirectory } from '../../support/ensemble.js'
 import { timed } from '../scripted-ensemble.js'
@@ -91,7 +91,7 @@ it.each<readonly [string, () => Promise<Workstation>, Command]>([
   const cases = [...Array(whole.disk.operations()).keys()].flatMap((last) =>
     RECOVERIES.map((recover) => ({ last, recover })),
   )
-  for (const { last, recover } of sampled(151, cases)) {
+  for (const { last, recover } of thinned(151, 13, cases)) {
     const mine = new Workstation(disk.copy())
     mine.disk.crashAfter(last)
     expect(await command(mine), `operation ${last}`).toMatchObject({ left: { code: 'io' } })

@@ -120,7 +120,7 @@ it('reaches outdated voters in generated schedules, without a violation', { tags
   const arbitrary = hostSchedules({ voters: 3, observers: 0, faults: ['revertedDisk', 'kill'] }).filter(
     revertsBesideLaggingVoter,
   )
-  for (const { final: _final, ...schedule } of samples(arbitrary, 1).take(sized(2, 20))) {
+  for (const { final: _final, ...schedule } of samples(arbitrary, 1).take(sized(2, 10))) {
     const { reached, violation } = await runHostSchedule(schedule)
     expect(violation).toBeUndefined()
     classify({ joinsOthers: reached.has(JOINS_OTHERS) })

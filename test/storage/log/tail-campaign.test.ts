@@ -9,7 +9,7 @@ import type { ReadableFile } from '../../../src/host/file-system.js'
 import { scanLog } from '../../../src/storage/log/log-reader.js'
 import { adler32, LOG_HEADER_SIZE } from '../../../src/wire/log.js'
 import { encodeTransaction } from '../../../src/wire/transaction.js'
-import { SEED, sampled, sized } from '../../support/campaign.js'
+import { SEED, sampled, sized, thinned } from '../../support/campaign.js'
 import { cover } from '../../support/cover.js'
 import { hostLimits } from '../../support/limits.js'
 import { logOf } from '../../support/log-files.js'
@@ -119,7 +119,7 @@ test.each(PAYLOADS)(
     const bits = [...bitsOf(0, PAYLOAD_START), ...bitsOf(record.length - 1, record.length)]
     // A bit that is paired with itself is flipped once.
     const pairs = bits.flatMap((one, index) => bits.slice(index).map((other) => (one === other ? [one] : [one, other])))
-    for (const { offset, padding, variant: pair } of sampled(97, casesOf(record, pairs))) {
+    for (const { offset, padding, variant: pair } of thinned(97, 11, casesOf(record, pairs))) {
       const bytes = pair.reduce(flipped, record)
       if (!(await isTorn({ bytes, offset, padding }))) continue
       // The flips have the same result as the loss of the end marker, or of the first sector.
@@ -140,7 +140,7 @@ test.each(PAYLOADS)('accepts each prefix of %s with each set of lost sectors', a
   const crashes = Array.from(record).flatMap((__, index) =>
     Array.from({ length: sets }, (___, lost) => ({ length: index + 1, lost })),
   )
-  for (const { offset, padding, variant } of sampled(197, casesOf(record, crashes))) {
+  for (const { offset, padding, variant } of thinned(197, 17, casesOf(record, crashes))) {
     const bytes = crashed(record, offset, variant.length, variant.lost)
     if (!(await isTorn({ bytes, offset, padding }))) expect.fail(JSON.stringify({ offset, padding, ...variant }))
   }
