@@ -316,7 +316,12 @@ const TASKS = {
   },
   lint: {
     needsBuild: false,
-    run: inSequence(child(...BIOME), child('../.ci/imports.mjs'), child('eslint/bin/eslint.js')),
+    run: inSequence(
+      child(...BIOME),
+      child('../.ci/imports.mjs'),
+      child('oxlint/bin/oxlint'),
+      child('eslint/bin/eslint.js'),
+    ),
   },
   format: { needsBuild: false, run: child(...BIOME, '--write') },
 }
