@@ -3,8 +3,6 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { buildWithLake } from '../../../proofs/source/lake.js'
-import { THEOREMS } from '../../../proofs/source/project.js'
-import { showProblem, verdictOf } from '../../../proofs/source/verdict.js'
 import { addLeanToPath } from '../../groups/lean.js'
 import { ROOT } from '../../support/server-process.js'
 import type { Edit } from './edits.js'
@@ -46,10 +44,13 @@ it('leaves the goal that the page shows', { tags: 'full' }, async () => {
   expect(broken.output).toContain('Core.Discovery.onLearnerPromiseStored')
 })
 
-it('proves every theorem after the repair, and needs none for refactorings', { tags: 'full' }, async () => {
+/** Only these modules and their imports unfold the edited handlers. The others reason about their contract. */
+const READERS_OF_HANDLERS = ['Ensemble.Handlers.Step', 'Ensemble.Tokens', 'Ensemble.Witness']
+
+it('proves the handlers after the repair, and needs none for refactorings', { tags: 'full' }, async () => {
   const repairs = [...applied(REPAIR, PROOFS)].map(([path, text]) => [path.slice(PROOFS.length + 1), text] as const)
   const files = new Map([...projectAfter(HARMLESS), ...repairs])
-  const repaired = await buildWithLake(files, { jobs: 2, targets: ['Audit'] })
-  const { problems } = verdictOf([...THEOREMS.keys()], repaired, () => expect.unreachable(repaired.output))
-  expect(problems.map(showProblem)).toEqual([])
+  const repaired = await buildWithLake(files, { jobs: 2, targets: READERS_OF_HANDLERS })
+  expect(repaired.isSuccess, repaired.output).toBe(true)
+  expect(repaired.output).not.toContain('sorry')
 })
