@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Release } from '../../support/apache.js'
 import type { Observation } from './side.js'
 import type { DifferentialStep } from './step.js'
+import { CONNECT } from './step.js'
 
 export interface KnownDifference {
   readonly name: string
@@ -217,6 +218,17 @@ export const knownDifferences: readonly KnownDifference[] = [
       )
     },
     isClosedToo: true,
+  },
+  {
+    name: 'a resumed session keeps its first timeout',
+    reason: 'Apache ZooKeeper grants the requested timeout, which a later leader does not know (SESS-7.4).',
+    applies: (step, ours, theirs) =>
+      step.kind === 'connect' &&
+      step.claim === 'right password' &&
+      isSameText(
+        theirs.map(({ text }) => text.replace(/ timeout=[1-9]\d* /, ` timeout=${CONNECT.timeoutMs} `)),
+        ours,
+      ),
   },
 ]
 
