@@ -122,7 +122,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
     const output = await run(1, 'fuzz', '--bug', 'commit-without-quorum', '--html', 'failure.html')
     expect(existsSync(join(directory, 'failure.html'))).toBe(true)
     await run(1, 'fuzz', '--replay', /zab1\.[\w-]+/.exec(output)?.[0] ?? '')
-    await run(1, 'fuzz', '--node', `python3 ${installed('docs/course/skeleton.py')}`, '--stage', '1')
+    await run(1, 'fuzz', '--node', `/usr/bin/python3 ${installed('docs/course/skeleton.py')}`, '--stage', '1')
   },
   sandbox: async ({ run }) => {
     expect(

@@ -219,7 +219,7 @@ it('supports line editing and shows events and connection state in a terminal', 
   const server = await startStandalone('zab', directory)
   const program = [process.execPath, zabProgram(), 'cli', server.address]
   const environment = { ...process.env, TERM: 'xterm', ZAB_HISTORY: join(directory, 'history') }
-  const terminal = spawn('python3', ['-c', TERMINAL, ...program], { env: environment })
+  const terminal = spawn('/usr/bin/python3', ['-c', TERMINAL, ...program], { env: environment })
   onTestFinished(() => void terminal.kill('SIGKILL'))
   const ended = once(terminal, 'close')
   let screen = ''

@@ -73,7 +73,7 @@ describe('a directory lock without a live owner', () => {
   })
 
   it('can be acquired while its previous owner is a zombie process', async () => {
-    const parent = spawn('python3', ['-c', ZOMBIE, process.execPath, WORKER, directory], {
+    const parent = spawn('/usr/bin/python3', ['-c', ZOMBIE, process.execPath, WORKER, directory], {
       stdio: ['pipe', 'pipe', 'inherit'],
     })
     const lines = createInterface({ input: parent.stdout })[Symbol.asyncIterator]()

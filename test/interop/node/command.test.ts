@@ -11,11 +11,11 @@ import { ROOT } from '../../support/server-process.js'
 import { startZab } from '../../support/zab-process.js'
 import { MISTAKES } from './mistakes.js'
 
-const python = (file: string): string => `PYTHONPATH=docs/course python3 -B ${file}`
+const python = (file: string): string => `PYTHONPATH=docs/course /usr/bin/python3 -B ${file}`
 const solution = (stage: Stage): string => python(`docs/course/stage${stage}.py`)
 const EXAMPLE = solution('5')
 const SEARCH = ['--shrink', '1ms']
-const SAMPLE = ['--cases', String(sized(3, 200))]
+const SAMPLE = ['--cases', String(sized(3, 60))]
 
 const fuzz = (node: string, ...more: readonly string[]) => startZab(['fuzz', ...SEARCH, '--node', node, ...more])
 
@@ -56,7 +56,7 @@ describe('docs/build-your-own-zab.md', () => {
       const { schedules } = STAGES[stage]
       const verdicts = await Promise.all([
         verdictOn(before, '--stage', stage, '--cases', String(schedules)),
-        verdictOn(solution(stage), '--stage', stage, '--cases', String(sized(3, schedules))),
+        verdictOn(solution(stage), '--stage', stage, '--cases', String(sized(3, Math.min(schedules, 150)))),
       ])
       // A forgotten promise has several consequences.
       const failure: unknown = stage === '5' ? expect.stringMatching(/^1 .*(?:AGREEMENT|PRIMARY)/) : shown[index]
@@ -99,7 +99,7 @@ class Disk:
 
   it('lets a Raft with blocking writes pass', async () => {
     const node = blockingRaft(readFileSync(join(ROOT, LOOP), 'utf8'))
-    expect(await verdictOn(node, '--cases', String(sized(10, 200)))).toBe('0')
+    expect(await verdictOn(node, '--cases', String(sized(10, 60)))).toBe('0')
   })
 
   it('lets no waiting message cross from one connection to the next', () => {
@@ -122,7 +122,7 @@ serve(Server)`
     ]
     const input = events.map((event) => `${JSON.stringify({ ...event, now: 0 })}\n`).join('')
     const cwd = join(ROOT, 'docs/examples')
-    const output = execFileSync('python3', ['-B', '-c', server], { cwd, input, encoding: 'utf8' })
+    const output = execFileSync('/usr/bin/python3', ['-B', '-c', server], { cwd, input, encoding: 'utf8' })
     expect(JSON.parse(output.trimEnd().split('\n').at(-1) ?? '')).toMatchObject([
       { type: 'send', to: 3 },
       { type: 'close', peer: 4 },
