@@ -53,6 +53,12 @@ export const steadyCaption = (view: View): Caption | undefined => {
   const leader = servers.find(({ status, isFrozen }) => status === 'leader' && !isFrozen)
   if (leader === undefined) return undefined
   const absent = servers.find((server) => server !== leader && (!isRunning(server) || isIsolated(server.id, view)))
+  const looking = servers.find(({ status }) => status === 'looking')
+  if (absent === undefined && looking !== undefined)
+    return {
+      headline: `Server ${leader.id} leads, and server ${looking.id} has not found it yet.`,
+      detail: 'A server without a leader repeats its vote. When the others respond, it learns which server leads.',
+    }
   return {
     headline: `Server ${leader.id} leads.`,
     prompt: absent === undefined ? 'Stop it.' : `Bring server ${absent.id} back.`,

@@ -65,7 +65,9 @@ export const explainFate = (fate: Fate | Unsent, server: ServerId): string => {
     case 'proposed':
       return `${COMMIT_RULE} ${describeProposal(fate)}`
     case 'committed':
-      return explainCommit(fate)
+      return fate.proposal.leader === server
+        ? explainCommit(fate)
+        : `Server ${server} forwarded it to the leader. ${explainCommit(fate)}`
     case 'lost':
       return `Server ${fate.successor.id} became the leader of epoch ${fate.successor.epoch} without it. That is the effect of the bug.`
     case 'doomed':
