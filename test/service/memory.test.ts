@@ -239,13 +239,16 @@ it.each<[string, () => Iterable<SimpleRecord>]>(
     ['parents that lose their children', () => withSurvivors(0, (path) => [...parent(path), remove(`${path}/a`)])],
   ]),
 )('stays within the estimate after %s', { tags: 'gate' }, async (_, records) => {
-  const held = { database: empty }
+  const [held, twin] = [{ database: empty }, { database: empty }]
+  // Dropping the last tree of a shape frees up to 200 KB more, regardless of the tree's size. So a twin stays alive.
+  applyAll(twin, records())
   const bytes = applyAll(held, records())
   await releaseAcls()
   // Measure what dropping the tree frees, which excludes compiled code and other leftovers of the run.
   const used = usedBytes()
   held.database = empty
   const share = (used - usedBytes()) / bytes
+  expect(twin.database.tree.footprint.bytes).toBe(bytes)
   expect(share).toBeLessThan(MAX_SHARE)
   expect(share).toBeGreaterThan(MIN_SHARE)
 })
