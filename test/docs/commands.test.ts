@@ -34,10 +34,11 @@ const scripts = (): Readonly<Record<string, string>> => {
   return typeof found === 'object' && found !== null ? { ...found } : {}
 }
 
-/** Runs a command without a shell and returns its exit code and output. */
+/** Runs a command without a shell, outside the full run, and returns its exit code and output. */
 const run = (command: string): { readonly status: number | null; readonly output: string } => {
   const [program = '', ...args] = command.replace(/^zab /, 'npm run -s zab -- ').split(' ')
-  const { status, stdout, stderr } = spawnSync(program, args, { cwd: ROOT, encoding: 'utf8', timeout: 170_000 })
+  const env = { ...process.env, ZAB_FULL: undefined }
+  const { status, stdout, stderr } = spawnSync(program, args, { cwd: ROOT, env, encoding: 'utf8', timeout: 170_000 })
   return { status, output: `${stdout}${stderr}` }
 }
 
