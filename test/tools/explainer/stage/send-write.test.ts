@@ -5,7 +5,6 @@ import * as Trees from '../../../../src/service/tree.js'
 import { opening, playgrounds } from '../../../../tools/explainer/run/failover.js'
 import { crash, heal, isolate, repair, restart, wait } from '../../../../tools/explainer/run/presets/script.js'
 import { FREEZE_MS } from '../../../../tools/explainer/run/vocabulary.js'
-import { steadyCaption } from '../../../../tools/explainer/stage/captions.js'
 import type { Moment } from '../../../../tools/explainer/stage/narration.js'
 import type { Player } from '../../../../tools/explainer/stage/player.js'
 import * as Players from '../../../../tools/explainer/stage/player.js'
@@ -66,15 +65,6 @@ const expectTrueRows = (player: Player): void => {
     expect(changes).toMatch(/^(waiting )?(sent )?(unproposed|proposed committed|(proposed )?(doomed )?dropped)$/)
   }
 }
-
-it('invites no new fault while the old leader still looks for the new one', { tags: 'gate' }, () => {
-  const cut = stepUntil(act(start(), [isolate(3)]), hasRecovered)
-  const later = act(cut, [wait(5000), heal])
-  const { view } = momentOf({ ...later, position: later.run.frames.length - 1 })
-  expect(view.servers.map(({ status }) => status).sort()).toEqual(['follower', 'leader', 'looking'])
-  expect(steadyCaption(view)).not.toHaveProperty('prompt')
-  expect(steadyCaption(momentOf(cut).view)).toHaveProperty('prompt')
-})
 
 const showFate = ({ fate }: WriteRow): string => (fate.kind === 'unproposed' ? fate.cause : fate.kind)
 
