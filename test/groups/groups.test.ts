@@ -84,8 +84,8 @@ describe('a test group', () => {
 })
 
 describe('npm run test:all', () => {
-  const testAll = (group: string) =>
-    spawnSync(process.execPath, ['tools/build/bootstrap.mjs', 'test:all', group], {
+  const testAll = (...args: readonly string[]) =>
+    spawnSync(process.execPath, ['tools/build/bootstrap.mjs', 'test:all', ...args], {
       cwd: ROOT,
       encoding: 'utf8',
       env: { PATH: '/nonexistent' },
@@ -100,5 +100,12 @@ describe('npm run test:all', () => {
 
   it('rejects an unknown group', { tags: 'gate' }, () => {
     expect(testAll('browsr')).toMatchObject({ status: 2, stderr: expect.stringContaining('browser') })
+  })
+
+  it.each([
+    ['a group that has no part in the full run', ['--full', 'linux']],
+    ['a selection of no group', ['--except', ...groups.map(({ name }) => name)]],
+  ])('rejects %s', { tags: 'gate' }, (_, args) => {
+    expect(testAll(...args)).toMatchObject({ status: 2, stdout: '' })
   })
 })

@@ -46,6 +46,9 @@ const selected = groups
   .filter(({ name }) => program.args.length === 0 || program.args.includes(name) !== isExcept)
   .map((group) => (isFull ? withFullRun(group) : group))
   .filter(({ commands }) => commands.length > 0)
+const idle = isExcept ? undefined : program.args.find((given) => !selected.some(({ name }) => name === given))
+if (idle !== undefined) program.error(`error: the full run adds nothing to ${idle}. Run: npm run test:all ${idle}`)
+if (selected.length === 0) program.error('error: no group is left to run. Name fewer groups after --except.')
 // The commands inherit this variable. Tests read it through test/support/campaign.ts.
 process.env['ZAB_FULL'] = isFull ? 'only' : '0'
 
