@@ -5,6 +5,7 @@ import * as Trees from '../../../../src/service/tree.js'
 import { opening, playgrounds } from '../../../../tools/explainer/run/failover.js'
 import { crash, heal, isolate, repair, restart, wait } from '../../../../tools/explainer/run/presets/script.js'
 import { FREEZE_MS } from '../../../../tools/explainer/run/vocabulary.js'
+import { explainFate } from '../../../../tools/explainer/stage/describe-writes.js'
 import type { Moment } from '../../../../tools/explainer/stage/narration.js'
 import type { Player } from '../../../../tools/explainer/stage/player.js'
 import * as Players from '../../../../tools/explainer/stage/player.js'
@@ -100,6 +101,12 @@ describe.each([
     expect(steps.flatMap((step) => momentOf(step).caption?.chapter ?? [])).toHaveLength(4)
     expect(usersRowsOf(Players.undo(steps.at(-1) ?? asked))).toEqual([])
   })
+})
+
+it.each([1, 2, 3])('begins the reason for a commit with the path of the write from server %i', (server) => {
+  const [row] = usersRowsOf(stepUntil(sendWrite(start(), server), isSettled))
+  const named = explainFate(row?.fate ?? expect.fail('no row'), server).match(/(?<=Server )\d/g)
+  expect(named?.map(Number)).toEqual([...new Set([server, 3])])
 })
 
 describe('the isolation of the leader', () => {
