@@ -28,8 +28,11 @@ const rowOf = ({ file, definition, code, becomes, why = '' }) =>
     why,
   })
 
-/** Prints the unlisted survivors and the rows whose mutant was killed. Returns true if every survivor is listed. */
-export const checkEquivalents = ({ killed, survivors }) => {
+/**
+ * Prints the unlisted survivors and the rows whose mutant was killed. Returns true if every survivor is listed.
+ * A row can match several mutants, so it is not stale if it matches one that this run has `skipped`.
+ */
+export const checkEquivalents = ({ killed, survivors }, skipped) => {
   const rows = readFileSync(new URL('equivalent-mutants.ndjson', import.meta.url), 'utf8')
     .trimEnd()
     .split('\n')
@@ -44,7 +47,8 @@ export const checkEquivalents = ({ killed, survivors }) => {
     console.log(
       `a mutant survived but is not listed as equivalent: ${mutant.file}:${mutant.location.start.line + 1}\n  ${rowOf(mutant)}`,
     )
-  for (const row of rows.filter((each) => killed.some((mutant) => explains(each, mutant))))
+  const matches = (row, mutants) => mutants.some((mutant) => explains(row, mutant))
+  for (const row of rows.filter((each) => matches(each, killed) && !matches(each, skipped)))
     console.log(`a mutant listed as equivalent was killed:\n  ${rowOf(row)}`)
   return unlisted.length === 0
 }

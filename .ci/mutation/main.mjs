@@ -122,8 +122,7 @@ const sample = (mutants, size, seed) => {
     .map(({ mutant }) => mutant)
 }
 
-const selectMutants = async (paths) => {
-  const all = (await Promise.all([...new Set(paths.flatMap(sourcesUnder))].map(mutantsOfFile))).flat()
+const selectMutants = (all, paths) => {
   const candidates = options.survivors ? onlySurvivors(all) : all
   const drawn = options.sample === undefined ? candidates : sample(candidates, options.sample, options.seed)
   const selected = options.only === undefined ? drawn : among(readList(options.only), drawn)
@@ -161,7 +160,7 @@ const printResult = (folder, { killed, doubtful, survivors, untested }) => {
   if (untested.length > 0) console.log(`  not tested, because they run only while a module loads: ${untested.length}`)
 }
 
-const testWithTests = async (mutants) => {
+const testWithTests = async (mutants, skipped) => {
   let verdicts = 0
   for (const folder of new Set(mutants.map(({ file }) => folderOf(file)).sort())) {
     const result = await testMutants(
@@ -169,9 +168,7 @@ const testWithTests = async (mutants) => {
       mutants.filter(({ file }) => folderOf(file) === folder),
     )
     printResult(folder, result)
-    // A shortened row can match several mutants, so only a complete run shows that the row is stale.
-    const killed = options.sample === undefined ? result.killed : []
-    if (folder === 'core' && !checkEquivalents({ ...result, killed })) process.exitCode = 1
+    if (folder === 'core' && !checkEquivalents(result, skipped)) process.exitCode = 1
     verdicts += result.killed.length - result.doubtful.length + result.survivors.length
   }
   if (verdicts === 0) {
@@ -193,6 +190,9 @@ const testWithFuzzer = async (mutants) => {
 }
 
 const [given] = command.processedArgs
-const mutants = await selectMutants(given.length > 0 ? given : options.fuzzer ? FUZZED : ['src/core'])
+const paths = given.length > 0 ? given : options.fuzzer ? FUZZED : ['src/core']
+const all = (await Promise.all([...new Set(paths.flatMap(sourcesUnder))].map(mutantsOfFile))).flat()
+const mutants = selectMutants(all, paths)
 if (options.list) process.stdout.write(mutants.map(lineOf).join(''))
-else await (options.fuzzer ? testWithFuzzer : testWithTests)(mutants)
+else if (options.fuzzer) await testWithFuzzer(mutants)
+else await testWithTests(mutants, [...new Set(all).difference(new Set(mutants))])
