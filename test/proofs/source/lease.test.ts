@@ -22,7 +22,8 @@ import type { Runner } from './runner.js'
 import { buildRunner } from './runner.js'
 
 const SEEDS = Array.from({ length: 100 }, (_, index) => index + 1)
-const GATE_SEEDS = SEEDS.slice(0, 8)
+/** With seed 52, the leader grants a session to its own client in a later tick than the request. */
+const GATE_SEEDS = [...SEEDS.slice(0, 8), 52]
 const directory = sharedDirectory()
 
 beforeAll(addLeanToPath)
