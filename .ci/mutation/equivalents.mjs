@@ -30,9 +30,9 @@ const rowOf = ({ file, definition, code, becomes, why = '' }) =>
 
 /**
  * Prints the unlisted survivors and the rows whose mutant was killed. Returns true if every survivor is listed.
- * A row can match several mutants, so it is not stale if it matches one that this run has `skipped`.
+ * A row can match several mutants, so it is not stale if it matches one that was `skipped`, or only timed out.
  */
-export const checkEquivalents = ({ killed, survivors }, skipped) => {
+export const checkEquivalents = ({ killed, doubtful, survivors }, skipped) => {
   const rows = readFileSync(new URL('equivalent-mutants.ndjson', import.meta.url), 'utf8')
     .trimEnd()
     .split('\n')
@@ -48,7 +48,7 @@ export const checkEquivalents = ({ killed, survivors }, skipped) => {
       `a mutant survived but is not listed as equivalent: ${mutant.file}:${mutant.location.start.line + 1}\n  ${rowOf(mutant)}`,
     )
   const matches = (row, mutants) => mutants.some((mutant) => explains(row, mutant))
-  for (const row of rows.filter((each) => matches(each, killed) && !matches(each, skipped)))
+  for (const row of rows.filter((each) => matches(each, killed) && !matches(each, [...skipped, ...doubtful])))
     console.log(`a mutant listed as equivalent was killed:\n  ${rowOf(row)}`)
   return unlisted.length === 0
 }

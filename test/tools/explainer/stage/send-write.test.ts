@@ -103,7 +103,7 @@ describe.each([
   })
 })
 
-it.each([1, 2, 3])('begins the reason for a commit with the path of the write from server %i', (server) => {
+it.each([1, 2, 3])('names server %i, and then its leader, in the reason for the commit of its write', (server) => {
   const [row] = usersRowsOf(stepUntil(sendWrite(start(), server), isSettled))
   const named = explainFate(row?.fate ?? expect.fail('no row'), server).match(/(?<=Server )\d/g)
   expect(named?.map(Number)).toEqual([...new Set([server, 3])])
