@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { type Client, connect as connectClient } from '../../../src/client/node/index.js'
 import { hasMark } from '../../../src/service/session-key.js'
+import { RELEASE } from '../../support/apache.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble, memberLine } from '../../support/ensemble.js'
 import { reconfigure } from '../../support/kazoo.js'
@@ -35,6 +36,19 @@ const rollBack: Successor = (server) => {
   return replaceWith('apache')(server)
 }
 
+/**
+ * Returns how a server with an id may start on Apache ZooKeeper's files. If a 3.8.0 follower loses its leader, the thread
+ * that writes its log can die with applied transactions still in its queue. Its log then has a real gap.
+ */
+const casesAfter = (log: string): readonly string[] =>
+  RELEASE === '3.8' && log.includes('Severe unrecoverable error, from thread : SyncThread')
+    ? ['not-imported', 'damaged']
+    : ['not-imported']
+
+/** Returns the case of docs/data-directory.md in which the server has last started. */
+const lastCaseIn = (log: string): string | undefined =>
+  log.match(/(?<=^\S+ INFO +)[\w-]+(?=: .*\[storage\.recovered\]$)/gm)?.at(-1)
+
 it('migrates, rolls back and migrates again without losing an acknowledged write', { tags: 'full' }, async () => {
   const ensemble = await makeEnsemble({ kinds: ['apache', 'apache', 'apache'] })
   const steps = [replaceWith('zab'), addId, usePublicPasswords, rollBack, replaceWith('zab')]
@@ -47,7 +61,7 @@ it('migrates, rolls back and migrates again without losing an acknowledged write
   expect(holders.map(({ sessionId }) => hasMark(sessionId))).toEqual([true])
   process.stdout.write(`${acknowledged} writes, ${unknown} with connection loss\n`)
   expect(acknowledged).toBeGreaterThan(100)
-  for (const server of ensemble.servers) expect(server.log()).toContain('not-imported: ')
+  for (const server of ensemble.servers) expect(casesAfter(server.log())).toContain(lastCaseIn(server.log()))
 })
 
 it('migrates to servers that have an id from their first start', { tags: 'full' }, async () => {
