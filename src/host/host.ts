@@ -118,7 +118,7 @@ export interface Compressor {
 export interface MachineLimits {
   /** The memory of the container or, without a container limit, of the machine. */
   readonly memoryBytes: number
-  /** The limit of the JavaScript heap. */
+  /** The JavaScript heap for long-lived objects. */
   readonly heapBytes: number
   /** The limit on file descriptors, or -1 if it is unknown. */
   readonly descriptors: number

@@ -8,10 +8,9 @@ import { ZERO, zxid } from '../../../src/core/zxid.js'
 import { packetType } from '../../../src/wire/quorum.js'
 import { persistedStat } from '../../../src/wire/record.js'
 import { Writer } from '../../../src/wire/jute.js'
-import { inFullRun } from '../../support/campaign.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
-import { until } from '../../support/wait.js'
+import { until, within } from '../../support/wait.js'
 import type { Behaviour } from './support/impostor.js'
 import { impersonate } from './support/impostor.js'
 import { portsOf } from './support/ports.js'
@@ -52,7 +51,7 @@ const endlessSnapshot: Behaviour = (socket) => {
 }
 
 const behaviours: readonly (readonly [string, Behaviour, initLimit: number])[] = [
-  ...inFullRun(['sends an endless snapshot', endlessSnapshot, 50]),
+  ['sends an endless snapshot', endlessSnapshot, 50],
   ['sends invalid bytes', (socket) => socket.write(new Uint8Array(1000).fill(0x7f)), 10],
   ['stops responding', () => undefined, 10],
 ]
@@ -60,7 +59,8 @@ const behaviours: readonly (readonly [string, Behaviour, initLimit: number])[] =
 it.each(behaviours)('replaces an elected impostor that %s', async (_, behaviour, initLimit) => {
   const ensemble = await makeEnsemble({
     settings: { tickTime: 200, initLimit },
-    wrapper: ['env', 'NODE_OPTIONS=--max-old-space-size=128'],
+    // The young generation is most of this heap, and has no room for a snapshot.
+    wrapper: ['env', 'NODE_OPTIONS=--max-old-space-size=64 --max-semi-space-size=64'],
   })
   await ensemble.start()
   const absent = ensemble.server(3)
@@ -77,11 +77,12 @@ it.each(behaviours)('replaces an elected impostor that %s', async (_, behaviour,
     leader.start()
   }
   await until('the impostor is elected', () => Promise.resolve(impostor.promises() > 0 || undefined))
-  await until('a write is acknowledged', () =>
+  const write = (): Promise<true | undefined> =>
     client.setData('/x', 'after').then(
       () => true,
       () => undefined,
-    ),
-  )
+    )
+  // Without a running server, the client never settles the write.
+  await within('a write to be acknowledged', until('a write is acknowledged', write))
   expect(ensemble.running()).toEqual(others)
 })
