@@ -41,6 +41,13 @@ interface Setup {
   readonly log: RecordingLog
 }
 
+/** Returns turns that never count as long, so that a stall of the machine holds no request back. */
+const quickTurns = (): LoopTurn => ({
+  ...makeLoopTurn(hostLimits),
+  isLong: () => false,
+  isDelayingAccepts: () => false,
+})
+
 /** Starts a client port. `handle` receives each event before it is recorded. */
 const start = async (
   handle: (event: ServerEvent, port: ClientPort) => void = () => undefined,
@@ -60,7 +67,7 @@ const start = async (
       events.put(event)
     },
     respondToWord: (word) => `answer to ${word}`,
-    turn: makeLoopTurn(hostLimits),
+    turn: quickTurns(),
     statistics: new StatisticsRecorder(0),
     log,
     ...options,
@@ -299,7 +306,7 @@ it.each(['a pause', 'a full backlog', "other clients' watches"])(
   'lets a ping overtake the requests that wait for %s (SESS-7)',
   async (cause) => {
     const backlog = new Backlog(1)
-    const setup = await start(undefined, { backlog, turn: { ...makeLoopTurn(hostLimits), admit: () => undefined } })
+    const setup = await start(undefined, { backlog, turn: { ...quickTurns(), admit: () => undefined } })
     const socket = await openSession(setup)
     if (cause === 'a pause') setup.port.connections.get(1)?.pause()
     if (cause === 'a full backlog') backlog.add(1)
@@ -345,7 +352,7 @@ it.each([
 it('restores the watches of one client after another, but not without limit', async () => {
   const admissions: (() => void)[] = []
   const admit = (slice: () => void): unknown => admissions.includes(slice) || admissions.push(slice)
-  const setup = await start(undefined, { turn: { ...makeLoopTurn(hostLimits), admit } })
+  const setup = await start(undefined, { turn: { ...quickTurns(), admit } })
   const { events, port } = setup
   const [first, second] = [await openSession(setup), await openSession(setup)]
   const isWaiting = (counts: readonly number[]) => (): boolean =>
@@ -364,7 +371,7 @@ it('restores the watches of one client after another, but not without limit', as
 it('forgets the waiting watches of a client that has left', async () => {
   const admissions = new Set<() => void>()
   const turn: LoopTurn = {
-    ...makeLoopTurn(hostLimits),
+    ...quickTurns(),
     admit: (slice) => admissions.add(slice),
     withdraw: (slice) => admissions.delete(slice),
   }
@@ -406,7 +413,7 @@ it('closes a connection that does not request a session in time', async () => {
 })
 
 it('does not hold a large write behind the watches of other clients', async () => {
-  const setup = await start(undefined, { turn: { ...makeLoopTurn(hostLimits), admit: () => undefined } })
+  const setup = await start(undefined, { turn: { ...quickTurns(), admit: () => undefined } })
   const socket = await openSession(setup)
   socket.write(requests(1, 1, { op: 'setData', path: '/a', data: new Uint8Array(limits.sliceBytes), version: -1 }))
   expect(await setup.events.next()).toMatchObject({ request: { xid: 1 } })
