@@ -3,6 +3,7 @@
  * the names of files. checks/final-phase.ts checks progress after the last command.
  */
 import type { Network } from '../../src/host/host.js'
+import { openingSessionsIf } from './clients/clients.js'
 import { Contenders } from './clients/contenders.js'
 import { checkBackgroundTasks, checkSnapshots } from './checks/background.js'
 import { checkCounters } from './checks/counters.js'
@@ -72,9 +73,13 @@ export class Runner {
   async play(): Promise<void> {
     const { ensemble } = this
     await this.bootstrap()
-    const contenders = new Contenders(ensemble, this.network)
+    // A client repeats a handshake that outlasts its timeout, and each one creates a session. With slow disks, the
+    // clients of locks would therefore never let the servers become idle.
+    let hasSlowDisks = false
+    const lockNetwork = openingSessionsIf(this.network, () => !hasSlowDisks)
+    const contenders = new Contenders(ensemble, lockNetwork)
     if (ensemble.schedule.hasLocks === true) {
-      competeForLocks(ensemble, this.network)
+      competeForLocks(ensemble, lockNetwork)
       contenders.start()
     }
     for (const command of ensemble.schedule.commands) await this.perform(command)
@@ -82,7 +87,9 @@ export class Runner {
     const { final } = ensemble.schedule
     if (final !== undefined) {
       if (!ensemble.isQuorum(completeMembers(ensemble))) await this.settle()
+      hasSlowDisks = final.hasSlowDisks === true
       await new FinalPhase(ensemble, this.network, this.workload, final).run()
+      hasSlowDisks = false
     }
     await this.settle()
     await contenders.check()

@@ -5,7 +5,8 @@ import type { ClientOperation, Notice } from '../../../src/client/protocol.js'
 import type { Configuration } from '../../../src/core/configuration.js'
 import { OPEN } from '../../../src/service/acl.js'
 import { configurationFrom } from '../../../src/membership/configuration-text.js'
-import type { CreateOperation } from '../../../src/service/request.js'
+import { NO_SESSION } from '../../../src/server/clients/connections.js'
+import type { ConnectRequest, CreateOperation } from '../../../src/service/request.js'
 import type { Reply } from '../../../src/service/response.js'
 import type { SessionId } from '../../../src/service/session.js'
 import { ClientSession } from '../../../src/client/shell/session.js'
@@ -107,11 +108,8 @@ export class Client {
   }
 }
 
-/**
- * Returns a network on which each handshake asks for the next timeout. The production client always resumes a session
- * with the timeout that it has, but a program that passes a session id to another library need not.
- */
-export const askingFor = (network: Network, nextTimeoutMs: () => number): Network => ({
+/** Returns a network that replaces each handshake. Undefined closes its connection instead. */
+const onHandshakes = (network: Network, replace: (request: ConnectRequest) => ConnectRequest | undefined): Network => ({
   ...network,
   dial: (...target) => {
     const socket = network.dial(...target)
@@ -120,11 +118,25 @@ export const askingFor = (network: Network, nextTimeoutMs: () => number): Networ
       socket.write = write
       const request = decodeConnectRequest(frame.subarray(LENGTH_BYTES))
       if (isLeft(request)) throw new Error('the first frame of a client is no handshake')
-      return write(bytesOf(encodeConnectRequest, { ...request.right, timeoutMs: nextTimeoutMs() }))
+      const replaced = replace(request.right)
+      if (replaced !== undefined) return write(bytesOf(encodeConnectRequest, replaced))
+      socket.destroy()
+      return true
     }
     return socket
   },
 })
+
+/**
+ * Returns a network on which each handshake asks for the next timeout. The production client always resumes a session
+ * with the timeout that it has, but a program that passes a session id to another library need not.
+ */
+export const askingFor = (network: Network, nextTimeoutMs: () => number): Network =>
+  onHandshakes(network, (request) => ({ ...request, timeoutMs: nextTimeoutMs() }))
+
+/** Returns a network on which clients can always resume a session, but can open one only while `mayOpen` holds. */
+export const openingSessionsIf = (network: Network, mayOpen: () => boolean): Network =>
+  onHandshakes(network, (request) => (request.sessionId !== NO_SESSION || mayOpen() ? request : undefined))
 
 /** The flag of a node that ends with its session. */
 export const EPHEMERAL = 1

@@ -11,6 +11,7 @@ import { PORTS } from '../../../simulation/host/ensemble/installation.js'
 import { runHostSchedule } from '../../../simulation/host/run-schedule.js'
 import type { HostCommand, HostSchedule } from '../../../simulation/host/schedule/schedule.js'
 import type { HostPatch } from '../../../simulation/host/ensemble/server.js'
+import { SAMPLE_TIMING } from '../../../simulation/schedules/host/setups.js'
 import type { ServerEffect } from '../../../src/server/effect.js'
 import { below, onEvents, withLimits, withSockets } from './tampering.js'
 import { FROM_OUTSIDE } from './selections.js'
@@ -47,6 +48,7 @@ const ignoresLosses = onEvents((event) => (event.kind === 'Disconnected' ? undef
 const forgetsAddresses: HostPatch = (host) => ({ ...host, dial: (to, ready) => host.dial(to, ready) })
 
 const TIMING = 'tickTime=2000 syncLimit=5 leaderSyncLimit=0 initLimit=40 minSessionTimeout=36000'
+const slowLocks: Setup = { hasLocks: true, final: { hasSlowDisks: true } }
 const firewall: HostCommand = { kind: 'firewall', idleMs: FIREWALL_IDLE_MS }
 const outage: Setup = {
   commands: [
@@ -86,6 +88,11 @@ it.each<[string, Setup, HostPatch?]>([
     { commands: [firewall], final: { lacksDns: true, stop: 'powerCut' } },
   ],
   ['a new session that waits for slow disks', { seed: 2495644763, settings: [TIMING], final: { hasSlowDisks: true } }],
+  ['handshakes of contenders that time out on slow disks', { ...slowLocks, settings: [SAMPLE_TIMING] }],
+  [
+    'handshakes of lock holders that time out on slow disks with tiny limits',
+    { ...slowLocks, voters: 5, settings: [SAMPLE_TIMING], limits: { backlogBytes: 1, queueItems: 1 } },
+  ],
   ['SIGTERM for the leader of five voters', { voters: 5, observers: 1, final: { stop: 'signal' } }],
   ['a leader whose disk hangs', { commands: [{ kind: 'slowDisk', server: 3, factor: 500_000 }] }],
   ['a partial partition', { commands: [{ kind: 'isolate', server: 3, direction: 'in' }] }],
