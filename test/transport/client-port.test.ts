@@ -30,6 +30,7 @@ import {
 import { CountedNames } from '../support/counted-names.js'
 import { eventLine, messageWith } from '../support/messages.js'
 import { hostLimits } from '../support/limits.js'
+import { quickTurns } from '../support/turns.js'
 import type { Transport } from '../../src/host/transport.js'
 import { errorCode } from '../../src/service/error.js'
 import { endTurns, FakeSocket, useFakeClock } from './fake-socket.js'
@@ -40,13 +41,6 @@ interface Setup {
   readonly events: Mailbox<ServerEvent>
   readonly log: RecordingLog
 }
-
-/** Returns turns that never count as long, so that a stall of the machine holds no request back. */
-const quickTurns = (): LoopTurn => ({
-  ...makeLoopTurn(hostLimits),
-  isLong: () => false,
-  isDelayingAccepts: () => false,
-})
 
 /** Starts a client port. `handle` receives each event before it is recorded. */
 const start = async (
