@@ -12,6 +12,7 @@ import { lineWith } from '../support/messages.js'
 describe('the wait helpers', () => {
   it('time out with an error that names the awaited condition', async () => {
     await expect(until('never', () => undefined, 50)).rejects.toThrow(lineWith(50, 'never'))
+    await expect(until('hangs', () => new Promise(() => undefined), 50)).rejects.toThrow(lineWith(50, 'hangs'))
     await expect(untilTrue('true', () => false, 50)).rejects.toThrow(lineWith(50, 'true'))
     await expect(within('nothing', new Promise(() => undefined), 50)).rejects.toThrow(lineWith(50, 'nothing'))
     expect(await until('now', () => 'now')).toBe('now')

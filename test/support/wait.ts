@@ -9,6 +9,7 @@ export const WAIT_TIMEOUT_MS = 60_000
 
 /**
  * Resolves to the first defined result of `poll`. Rejects after `limitMs` with an error that includes `description`.
+ * A poll that has begun may take `limitMs` too.
  */
 export const until = async <A>(
   description: string,
@@ -17,7 +18,7 @@ export const until = async <A>(
 ): Promise<A> => {
   const deadline = performance.now() + limitMs
   for (;;) {
-    const found = await poll()
+    const found = await within(`a check that ${description}`, Promise.resolve(poll()), limitMs)
     if (found !== undefined) return found
     if (performance.now() > deadline) throw new Error(`timed out after ${limitMs} ms waiting until ${description}`)
     await pause(POLL_MS)

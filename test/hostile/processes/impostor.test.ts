@@ -10,7 +10,7 @@ import { persistedStat } from '../../../src/wire/record.js'
 import { Writer } from '../../../src/wire/jute.js'
 import { connect } from '../../support/client.js'
 import { makeEnsemble } from '../../support/ensemble.js'
-import { until, within } from '../../support/wait.js'
+import { until } from '../../support/wait.js'
 import type { Behaviour } from './support/impostor.js'
 import { impersonate } from './support/impostor.js'
 import { portsOf } from './support/ports.js'
@@ -82,7 +82,6 @@ it.each(behaviours)('replaces an elected impostor that %s', async (_, behaviour,
       () => true,
       () => undefined,
     )
-  // Without a running server, the client never settles the write.
-  await within('a write to be acknowledged', until('a write is acknowledged', write))
+  await until('a write is acknowledged', write)
   expect(ensemble.running()).toEqual(others)
 })
