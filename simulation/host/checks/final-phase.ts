@@ -329,12 +329,11 @@ const isThrottled = ({ schedule }: Ensemble): boolean =>
   zooCfgOf(schedule)['globalOutstandingLimit'] !== undefined || schedule.limits !== undefined
 
 /**
- * Returns whether a slow disk could not keep up with the writes that fill a narrow link, because every few of them start a
- * new log. Its follower would then exceed the timeout for an ACK, and BCAST-8.1 makes the leader disconnect it. With a
+ * Returns whether a follower with the slowest disk could exceed the timeout for an ACK behind a full link. A proposal waits
+ * for that link, for the running fsync and for its own. BCAST-8.1 then makes the leader disconnect the follower. With a
  * short syncLimit, that timeout spans many fsyncs.
  */
-const wouldLag = (ensemble: Ensemble): boolean =>
-  batchesOf(ensemble, LARGE_WRITES) > 2 && ensemble.shortestSyncLimitMs >= defaultTiming.minAckTimeoutMs
+const wouldLag = (ensemble: Ensemble): boolean => ensemble.shortestSyncLimitMs >= defaultTiming.minAckTimeoutMs
 
 /** Returns the number of batches into which the settings may split a burst. Each snapshot starts a new log. */
 const batchesOf = (ensemble: Ensemble, count: number): number => {

@@ -88,6 +88,10 @@ it.each<[string, Setup, HostPatch?]>([
     { commands: [firewall], final: { lacksDns: true, stop: 'powerCut' } },
   ],
   ['a new session that waits for slow disks', { seed: 2495644763, settings: [TIMING], final: { hasSlowDisks: true } }],
+  [
+    'an ACK that waits for a narrow link and a slow disk',
+    { seed: 16, settings: [SAMPLE_TIMING, 'initLimit=40'], final: { hasSlowDisks: true, hasNarrowLinks: true } },
+  ],
   ['handshakes of contenders that time out on slow disks', { ...slowLocks, settings: [SAMPLE_TIMING] }],
   [
     'handshakes of lock holders that time out on slow disks with tiny limits',
