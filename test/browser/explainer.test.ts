@@ -308,7 +308,7 @@ describe('links', () => {
     await page.click(control('next'))
     await waitFor(page, `[data-preset=${opening.id}]`)
     expect(await readAll(page, '.report')).toEqual([])
-    await page.evaluate('history.back()')
+    await page.back()
     await waitFor(page, '.report')
     await waitFor(page, '.narration.violation')
   })

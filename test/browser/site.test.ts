@@ -126,8 +126,7 @@ it.each([
   expect(place).toBeGreaterThan(1000)
   await page.click('#followed')
   await expectAll('html', 'location.href').toEqual([expect.stringContaining(target)])
-  await page.evaluate('history.back()')
-  // The page cannot respond while it is being replaced, and `poll` then asks again.
+  await page.back()
   await expectAll('#app', '"__vue_app__" in node').toEqual([true])
   await expectAll('.diagram:not(:has(svg))').toEqual([])
   await expectAll('html', 'scrollY').toEqual([place])

@@ -14,6 +14,8 @@ export interface BrowserPage {
   /** Requires `canNavigate`. */
   readonly goto: (url: string) => Promise<unknown>
   /** Requires `canNavigate`. */
+  readonly back: () => Promise<unknown>
+  /** Requires `canNavigate`. */
   readonly reload: () => Promise<unknown>
   /** Waits for the first element that matches, and clicks it. */
   readonly click: (selector: string) => Promise<void>

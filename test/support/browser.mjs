@@ -25,6 +25,7 @@ export const openPage = async (
       await page.setViewportSize({ width, height: 900 })
     },
     goto: (url) => page.goto(url),
+    back: () => page.goBack(),
     reload: () => page.reload(),
     click: (selector) => page.locator(selector).first().click(),
     doubleClick: (selector) => page.locator(selector).first().dblclick(),
