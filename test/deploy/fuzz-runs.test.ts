@@ -136,7 +136,8 @@ describe('the Kubernetes Job', () => {
     expect([shell, flag]).toEqual(['/bin/sh', '-c'])
     const { status, stdout, stderr } = run([shell, flag, script], environment)
     expect(campaignIn(stdout)).toEqual([1, 8, 8])
-    expect([status, stderr]).toEqual([0, ''])
+    // On a busy machine, the first schedule takes long enough for a line of progress.
+    expect([status, stderr.replace(/^\d+ of 1 s: .*\n/gm, '')]).toEqual([0, ''])
     expect(readFileSync(reports, 'utf8')).toContain('failures="0"')
   })
 
