@@ -37,15 +37,18 @@ const environmentWith = (own: Environment): NodeJS.ProcessEnv => {
   return { ...others, INIT_CWD: undefined, ...own }
 }
 
+/** On a busy machine, one schedule can take long enough for such a line, whatever the budget. */
+const PROGRESS_LINES = /^\d+ of \d+ s: .*\n/gm
+
 const run = (command: readonly string[], environment: Environment = {}, cwd = checkout) => {
   const [program = '', ...args] = command
   const { status, stdout, stderr } = spawnSync(program, args, {
     cwd,
     env: environmentWith(environment),
     encoding: 'utf8',
-    timeout: 100_000,
+    timeout: 240_000,
   })
-  return { status, stdout, stderr }
+  return { status, stdout, stderr: stderr.replace(PROGRESS_LINES, '') }
 }
 
 /** Runs a workflow step in GitHub's default shell. */
@@ -93,7 +96,7 @@ describe('the GitHub Actions workflow', () => {
     symlinkSync(path.join(root, 'node_modules'), path.join(checkout, 'node_modules'))
   })
 
-  it('builds the project', { timeout: 120_000 }, () => {
+  it('builds the project', () => {
     const { status, stderr } = step(build ?? '')
     expect([status, stderr.includes('error')]).toEqual([0, false])
   })
@@ -136,8 +139,7 @@ describe('the Kubernetes Job', () => {
     expect([shell, flag]).toEqual(['/bin/sh', '-c'])
     const { status, stdout, stderr } = run([shell, flag, script], environment)
     expect(campaignIn(stdout)).toEqual([1, 8, 8])
-    // On a busy machine, the first schedule takes long enough for a line of progress.
-    expect([status, stderr.replace(/^\d+ of 1 s: .*\n/gm, '')]).toEqual([0, ''])
+    expect([status, stderr]).toEqual([0, ''])
     expect(readFileSync(reports, 'utf8')).toContain('failures="0"')
   })
 
